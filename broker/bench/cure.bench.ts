@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { adviceOf } from '../../proto/shared/diagnosis/advice.ts';
 import { limits } from '../../proto/limits.ts';
+import { adviceOf } from '../../proto/shared/diagnosis/advice.ts';
 import type { Chasqui, ReceivedMessage } from '../../tui/client/client.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
 import { startCluster, withBenchZooKeeper } from './bench-broker.ts';

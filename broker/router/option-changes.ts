@@ -1,11 +1,12 @@
 // Changes the options of queues, subscriptions and topics, and finds out which messages a change
 // deletes.
-import { formatCount } from '../../proto/shared/diagnosis/format-text.ts';
+
 import { TopicOptionsPatch } from '../../proto/http/topics.ts';
 import type { CountRange, UpdatePreview } from '../../proto/http/update-preview.ts';
 import { lossCountFeatureLevel } from '../../proto/log/feature-level.ts';
 import type { IEntry } from '../../proto/log/log-messages.ts';
 import { deletingOptionsIn } from '../../proto/options.ts';
+import { formatCount } from '../../proto/shared/diagnosis/format-text.ts';
 import type { Actor } from '../core/catalog/access/authorize.ts';
 import type { GroupRecord, TopicRecord } from '../core/catalog/catalog-record.ts';
 import { tighteningOf } from '../core/groups/retention-options.ts';

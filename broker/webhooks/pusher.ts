@@ -1,7 +1,7 @@
 import { setMaxListeners } from 'node:events';
 import type { Logger } from 'pino';
-import type { Symptoms, WebhookStop } from '../../proto/shared/diagnosis/groups/group-health.ts';
 import { limits } from '../../proto/limits.ts';
+import type { Symptoms, WebhookStop } from '../../proto/shared/diagnosis/groups/group-health.ts';
 import { sumOf } from '../../proto/shared/sum.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { Actor } from '../core/catalog/access/authorize.ts';

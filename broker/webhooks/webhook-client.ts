@@ -6,8 +6,8 @@ import https from 'node:https';
 import type { LookupFunction } from 'node:net';
 import { devNull } from 'node:os';
 import type { Duplex } from 'node:stream';
-import { webhookTimeoutText } from '../../proto/shared/diagnosis/format-text.ts';
 import { limits } from '../../proto/limits.ts';
+import { webhookTimeoutText } from '../../proto/shared/diagnosis/format-text.ts';
 import type { After } from '../runtime/time/clock.ts';
 import { type AddressGuard, addressIn } from '../webhook-security/address-guard.ts';
 

@@ -1,7 +1,7 @@
 import { type Static, Type } from 'typebox';
-import { causes } from '../shared/diagnosis/groups/verdict.ts';
 import { limits } from '../limits.ts';
 import { groupOptions } from '../options.ts';
+import { causes } from '../shared/diagnosis/groups/verdict.ts';
 import { groupSorts } from '../shared/text/search/list-search.ts';
 import { Severity } from './broker-causes.ts';
 import {

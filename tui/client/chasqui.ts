@@ -1,4 +1,3 @@
-import type { BrokerIncidents } from '../../proto/shared/diagnosis/incidents/incidents.ts';
 import type { BrokerCauses, BrokerCausesQuery } from '../../proto/http/broker-causes.ts';
 import type * as api from '../../proto/http/cluster.ts';
 import type { FeedTicket, LatestMessages, LatestQuery } from '../../proto/http/feeds.ts';
@@ -10,6 +9,7 @@ import type {
 } from '../../proto/http/partition-contents.ts';
 import { clusterPaths, feedPaths, statsPaths } from '../../proto/http/paths.ts';
 import type { Stats, StatsQuery } from '../../proto/http/queues.ts';
+import type { BrokerIncidents } from '../../proto/shared/diagnosis/incidents/incidents.ts';
 import { Definitions } from './definitions/definitions.ts';
 import { knownOptions, refuseUnknownOptions } from './known-options.ts';
 import type { NodeDiscovery } from './nodes/node-discovery.ts';

@@ -4,18 +4,6 @@ import { ChasquiError } from './chasqui-error.ts';
 import { connect } from './connect.ts';
 import { Reject } from './worker/worker.ts';
 
-export type { Refusals } from '../../proto/shared/diagnosis/cause-definition.ts';
-export type {
-  FailureCause,
-  SharedValue,
-  SickWorker,
-} from '../../proto/shared/diagnosis/comparison/failure-causes.ts';
-export type { Cause, Reason } from '../../proto/shared/diagnosis/groups/verdict.ts';
-export type {
-  BrokerIncident,
-  BrokerIncidents,
-  Incident,
-} from '../../proto/shared/diagnosis/incidents/incidents.ts';
 export type { ErrorCode } from '../../proto/error-catalogue.ts';
 export type {
   AccessDecision,
@@ -130,6 +118,18 @@ export type {
   UserPage,
   UserPatch,
 } from '../../proto/http/users.ts';
+export type { Refusals } from '../../proto/shared/diagnosis/cause-definition.ts';
+export type {
+  FailureCause,
+  SharedValue,
+  SickWorker,
+} from '../../proto/shared/diagnosis/comparison/failure-causes.ts';
+export type { Cause, Reason } from '../../proto/shared/diagnosis/groups/verdict.ts';
+export type {
+  BrokerIncident,
+  BrokerIncidents,
+  Incident,
+} from '../../proto/shared/diagnosis/incidents/incidents.ts';
 export type { Issue } from './chasqui-error.ts';
 export type { ConnectOptions } from './connect.ts';
 export type { DefinitionSet } from './definitions/definition-schema.ts';

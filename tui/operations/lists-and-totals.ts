@@ -1,14 +1,14 @@
 // Lists, totals and verdicts from a node of any release. An older node knows no verdicts, searches
 // or traffic.
 
+import type { PartialPagePosition } from '../../proto/http/common-schemas.ts';
+import { limits } from '../../proto/limits.ts';
 import {
   type GroupHealth,
   healthOf,
   reachedSizeLimitOf,
 } from '../../proto/shared/diagnosis/groups/group-health.ts';
 import { type Reason, verdictOf } from '../../proto/shared/diagnosis/groups/verdict.ts';
-import type { PartialPagePosition } from '../../proto/http/common-schemas.ts';
-import { limits } from '../../proto/limits.ts';
 import { sumOf } from '../../proto/shared/sum.ts';
 import { type ListSort, parseListSearch } from '../../proto/shared/text/search/list-search.ts';
 import type {

@@ -1,11 +1,11 @@
 // The words for a past incident, and for the age of a finding. Times are in the user's zone. The
 // texts have values and errors of messages, so their printer must escape them.
 
+import { limits } from '../../proto/limits.ts';
 import { comparedLines } from '../../proto/shared/diagnosis/advice.ts';
 import { formatAge, formatRunTime } from '../../proto/shared/diagnosis/format-text.ts';
 import { changeLines, inLocalTime } from '../../proto/shared/diagnosis/groups/load-change-text.ts';
 import type { Incident } from '../../proto/shared/diagnosis/incidents/incidents.ts';
-import { limits } from '../../proto/limits.ts';
 import { clockText, dayText, minuteText } from './number-text.ts';
 
 /** The text to show if there are no incidents. */

@@ -1,5 +1,5 @@
-import { budgetAdviceOf } from '../../../proto/shared/diagnosis/cluster/budget-advice.ts';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
+import { budgetAdviceOf } from '../../../proto/shared/diagnosis/cluster/budget-advice.ts';
 import { BrokerError } from '../broker-error.ts';
 
 /**

@@ -1,4 +1,3 @@
-import { type WorkerIdentity, workerKey } from '../../../proto/shared/diagnosis/worker-name.ts';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { limits } from '../../../proto/limits.ts';
 import { keptOwnersFeatureLevel, supportedFeatureLevel } from '../../../proto/log/feature-level.ts';
@@ -9,6 +8,7 @@ import {
   type ISettled,
   Outcome,
 } from '../../../proto/log/log-messages.ts';
+import { type WorkerIdentity, workerKey } from '../../../proto/shared/diagnosis/worker-name.ts';
 import { AttemptHistory } from '../diagnosis/attempts/attempt-history.ts';
 import { HeldJobs } from '../diagnosis/attempts/held-jobs.ts';
 import { PartitionTimings } from '../diagnosis/trends/group-timings.ts';

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { causeIdOf } from '../../../proto/shared/diagnosis/error-pattern.ts';
 import { limits } from '../../../proto/limits.ts';
+import { causeIdOf } from '../../../proto/shared/diagnosis/error-pattern.ts';
 import { stepBytes } from '../../../proto/shared/text/json/json-reader.ts';
 import { celeryMessage } from '../../test/rig/celery-message.ts';
 import { BrokerError } from '../broker-error.ts';

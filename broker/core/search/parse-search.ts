@@ -1,6 +1,6 @@
-import { causeIdOf } from '../../../proto/shared/diagnosis/error-pattern.ts';
 import { limits } from '../../../proto/limits.ts';
 import { exactSearchFeatureLevel, firstFeatureLevel } from '../../../proto/log/feature-level.ts';
+import { causeIdOf } from '../../../proto/shared/diagnosis/error-pattern.ts';
 import { runAllSteps } from '../../../proto/shared/stepwise-work.ts';
 import { decimalOf } from '../../../proto/shared/text/decimal.ts';
 import { jobNameHeader } from '../../../proto/shared/text/job-name.ts';

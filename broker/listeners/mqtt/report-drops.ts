@@ -1,7 +1,8 @@
 // Notifies the node's `DeviceProblemTracker` about the publishes that it drops.
+
+import { limits } from '../../../proto/limits.ts';
 import type { RefusalReason } from '../../../proto/shared/diagnosis/client-advice.ts';
 import { asClause, oneSentence } from '../../../proto/shared/diagnosis/client-causes.ts';
-import { limits } from '../../../proto/limits.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { ClientState } from './client-state.ts';
 import type { MqttError, ReasonName } from './packets/packet.ts';

@@ -1,10 +1,10 @@
 // The operations of consumers: receive, delete, and change the visibility.
 import { hash } from 'node:crypto';
-import { sqsGivenBack } from '../../../proto/shared/diagnosis/sqs-workers.ts';
 import { errorCatalogue } from '../../../proto/error-catalogue.ts';
 import { limits } from '../../../proto/limits.ts';
 import { sqsIdOf } from '../../../proto/log/message-uuid.ts';
 import { deadHeaderPrefix } from '../../../proto/options.ts';
+import { sqsGivenBack } from '../../../proto/shared/diagnosis/sqs-workers.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { QueueDefinition } from '../../router/groups/queue-definitions.ts';
 import type { Delivery, SettleResult } from '../../router/messages/message-types.ts';

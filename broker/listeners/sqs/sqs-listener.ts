@@ -3,8 +3,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { SecureContextOptions } from 'node:tls';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import { sqsConsumerPrefix } from '../../../proto/shared/diagnosis/sqs-workers.ts';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
+import { sqsConsumerPrefix } from '../../../proto/shared/diagnosis/sqs-workers.ts';
 import type { FoundAccessKey } from '../../auth/access-keys.ts';
 import type { Identity } from '../../auth/auth.ts';
 import { BrokerError } from '../../core/broker-error.ts';

@@ -1,7 +1,7 @@
+import type { History } from '../../../proto/http/history.ts';
 import { type ChartMeasure, chartSpans } from '../../../proto/shared/diagnosis/chart-spans.ts';
 import { mergeErrors } from '../../../proto/shared/diagnosis/error-pattern.ts';
 import { errorPhrase } from '../../../proto/shared/diagnosis/format-text.ts';
-import type { History } from '../../../proto/http/history.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { type Actor, may } from '../../core/catalog/access/authorize.ts';

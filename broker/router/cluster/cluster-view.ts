@@ -1,10 +1,10 @@
+import { lacksDiskSpace } from '../../../proto/limits.ts';
+import { firstFeatureLevel } from '../../../proto/log/feature-level.ts';
+import { catalogPartition } from '../../../proto/log/partition-hash.ts';
 import type {
   CredentialExpiry,
   NodeProblem,
 } from '../../../proto/shared/diagnosis/cluster/node-problems.ts';
-import { lacksDiskSpace } from '../../../proto/limits.ts';
-import { firstFeatureLevel } from '../../../proto/log/feature-level.ts';
-import { catalogPartition } from '../../../proto/log/partition-hash.ts';
 import type { ReplicaCatchUp } from '../../../proto/shared/replica-catch-up.ts';
 import type { DiskFacts, StorageStats } from '../../../storage-adapters/storage-adapter.ts';
 import { missingNodes } from '../../core/cluster/controller/expected-nodes.ts';

@@ -1,8 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import type { GroupOptions } from '../../../proto/options.ts';
 import { adviceOf, anyQueue } from '../../../proto/shared/diagnosis/advice.ts';
 import { fullAdviceText } from '../../../proto/shared/diagnosis/cause-definition.ts';
-import type { GroupOptions } from '../../../proto/options.ts';
 import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
 import { ann, buildsOf } from '../test/troubled-queue.ts';
 

@@ -1,3 +1,4 @@
+import type { AffectedGroup, BrokerCause } from '../../../proto/http/broker-causes.ts';
 import {
   byMessages,
   bySeverity,
@@ -5,7 +6,6 @@ import {
   withTotals,
   worstGroupFirst,
 } from '../../../proto/shared/diagnosis/incidents/affected-groups.ts';
-import type { AffectedGroup, BrokerCause } from '../../../proto/http/broker-causes.ts';
 
 export interface CauseSubject extends CauseDescription {
   /** The cause's position among causes of equal severity, from the lowest for the worst. */

@@ -1,9 +1,9 @@
-import { movedCount } from '../../../proto/shared/diagnosis/groups/failed-attempts.ts';
-import { findingRankOf, type Reason } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import {
   comparisonFeatureLevel,
   exactSearchFeatureLevel,
 } from '../../../proto/log/feature-level.ts';
+import { movedCount } from '../../../proto/shared/diagnosis/groups/failed-attempts.ts';
+import { findingRankOf, type Reason } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';

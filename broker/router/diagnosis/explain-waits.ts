@@ -1,10 +1,10 @@
+import { waitSampleFeatureLevel } from '../../../proto/log/feature-level.ts';
 import {
   isWaitReason,
   withWaitFindings,
 } from '../../../proto/shared/diagnosis/comparison/missing-comparison.ts';
 import { postponeRuleIn } from '../../../proto/shared/diagnosis/groups/postponed-messages.ts';
 import type { Reason } from '../../../proto/shared/diagnosis/groups/verdict.ts';
-import { waitSampleFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import { compareWaits } from '../../core/diagnosis/waits/compare-waits.ts';

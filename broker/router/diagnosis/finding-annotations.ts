@@ -1,5 +1,7 @@
 // The start and the culprit of a listed finding. They come from the leaders' reports and the
 // incident records, so a list of incidents reads no more than a list of causes.
+
+import type { AffectedGroup, BrokerCause } from '../../../proto/http/broker-causes.ts';
 import { generalAdvice } from '../../../proto/shared/diagnosis/advice.ts';
 import { type CauseEffect, effects } from '../../../proto/shared/diagnosis/cause-effects.ts';
 import { culpritsIn } from '../../../proto/shared/diagnosis/comparison/wait-findings.ts';
@@ -11,7 +13,6 @@ import {
   shortSentenceOf,
 } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import type { FindingMetadata } from '../../../proto/shared/diagnosis/incidents/incident-grouping.ts';
-import type { AffectedGroup, BrokerCause } from '../../../proto/http/broker-causes.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { isAllowed } from '../../core/catalog/access/resource-access.ts';
 import {

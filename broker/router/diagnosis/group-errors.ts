@@ -1,3 +1,4 @@
+import type { AffectedGroup } from '../../../proto/http/broker-causes.ts';
 import { mergeErrors } from '../../../proto/shared/diagnosis/error-pattern.ts';
 import { failedCountText } from '../../../proto/shared/diagnosis/format-text.ts';
 import { recentDeadMs } from '../../../proto/shared/diagnosis/groups/failed-attempts.ts';
@@ -6,7 +7,6 @@ import {
   type Severity,
   severityOf,
 } from '../../../proto/shared/diagnosis/groups/verdict.ts';
-import type { AffectedGroup } from '../../../proto/http/broker-causes.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import type { ErrorCount } from '../../runtime/diagnosis/error-counts.ts';
 import type { GroupPart } from '../../runtime/queries/partition-query.ts';

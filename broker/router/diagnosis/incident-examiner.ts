@@ -28,11 +28,11 @@
 // No write is repeated. After a refusal or an error, the next survey or inspection finds the same
 // difference between the group and its record.
 
+import { limits } from '../../../proto/limits.ts';
+import { incidentsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { FailureCause } from '../../../proto/shared/diagnosis/comparison/failure-causes.ts';
 import { failuresQuietMs } from '../../../proto/shared/diagnosis/groups/failed-attempts.ts';
 import { changesIn } from '../../../proto/shared/diagnosis/groups/load-changes.ts';
-import { limits } from '../../../proto/limits.ts';
-import { incidentsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import {
   cleanupChangesOf,

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { adviceOf } from '../../../proto/shared/diagnosis/advice.ts';
 import type { GroupOptions } from '../../../proto/options.ts';
+import { adviceOf } from '../../../proto/shared/diagnosis/advice.ts';
 import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
 import type { MessageToSend } from '../messages/message-types.ts';
 import { metricsOf } from '../test/troubled-queue.ts';

@@ -1,3 +1,9 @@
+import type {
+  AffectedGroup,
+  BrokerCauses,
+  BrokerCausesQuery,
+} from '../../../proto/http/broker-causes.ts';
+import { limits } from '../../../proto/limits.ts';
 import { causesToBlame } from '../../../proto/shared/diagnosis/cluster/node-causes.ts';
 import { mergeErrors } from '../../../proto/shared/diagnosis/error-pattern.ts';
 import { instantOf } from '../../../proto/shared/diagnosis/format-text.ts';
@@ -13,12 +19,6 @@ import {
   type FindingAnnotationsOf,
   incidentSteps,
 } from '../../../proto/shared/diagnosis/incidents/current-incidents.ts';
-import type {
-  AffectedGroup,
-  BrokerCauses,
-  BrokerCausesQuery,
-} from '../../../proto/http/broker-causes.ts';
-import { limits } from '../../../proto/limits.ts';
 import { runAllSteps } from '../../../proto/shared/stepwise-work.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { type Actor, may } from '../../core/catalog/access/authorize.ts';

@@ -1,11 +1,11 @@
+import type { BrokerIncidentsQuery } from '../../../proto/http/incidents.ts';
+import { limits } from '../../../proto/limits.ts';
+import { incidentsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type {
   BrokerIncident,
   BrokerIncidents,
   Incident,
 } from '../../../proto/shared/diagnosis/incidents/incidents.ts';
-import type { BrokerIncidentsQuery } from '../../../proto/http/incidents.ts';
-import { limits } from '../../../proto/limits.ts';
-import { incidentsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { isAllowed, isVisibleTo } from '../../core/catalog/access/resource-access.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';

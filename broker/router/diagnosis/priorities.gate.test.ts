@@ -1,9 +1,9 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import type { GroupOptions } from '../../../proto/options.ts';
 import { adviceOf, anyQueue } from '../../../proto/shared/diagnosis/advice.ts';
 import { fullAdviceText } from '../../../proto/shared/diagnosis/cause-definition.ts';
 import { waitFindingsIn } from '../../../proto/shared/diagnosis/comparison/wait-findings.ts';
-import type { GroupOptions } from '../../../proto/options.ts';
 import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
 import { ann, buildsOf, watcher } from '../test/troubled-queue.ts';
 

@@ -1,6 +1,7 @@
 // The examiner's survey: it gives each group that is not plainly healthy the verdict of `why`.
-import { verdictOf } from '../../../proto/shared/diagnosis/groups/verdict.ts';
+
 import { incidentsFeatureLevel } from '../../../proto/log/feature-level.ts';
+import { verdictOf } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import type { IncidentKey } from '../../core/diagnosis/incidents/inspection-schedule.ts';
 import {

@@ -2,9 +2,9 @@
 // and a loose one about six. The test lifts the limit that `why` names first, and counts the acks.
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import type { GroupOptions } from '../../../proto/options.ts';
 import { adviceOf } from '../../../proto/shared/diagnosis/advice.ts';
 import type { Reason } from '../../../proto/shared/diagnosis/groups/verdict.ts';
-import type { GroupOptions } from '../../../proto/options.ts';
 import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
 import { type ConsumerKind, type LimitedQueue, limitedQueue } from '../test/limited-queue.ts';
 import { ann } from '../test/troubled-queue.ts';

@@ -1,9 +1,9 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { recentDeadMs } from '../../../proto/shared/diagnosis/groups/failed-attempts.ts';
 import { limits } from '../../../proto/limits.ts';
 import { sqsIdOf } from '../../../proto/log/message-uuid.ts';
 import { partitionOfQueue } from '../../../proto/log/partition-hash.ts';
+import { recentDeadMs } from '../../../proto/shared/diagnosis/groups/failed-attempts.ts';
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
 import type { ReplyValue } from '../../core/partition/partition-input.ts';
 import { backUp, type LogBackup, restore } from '../../runtime/test/log-backups.ts';

@@ -1,9 +1,9 @@
+import type { Traffic } from '../../../proto/http/common-schemas.ts';
 import {
   type GroupHealth,
   healthOf,
   type Symptoms,
 } from '../../../proto/shared/diagnosis/groups/group-health.ts';
-import type { Traffic } from '../../../proto/http/common-schemas.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import type {

@@ -1,8 +1,3 @@
-import type { Reason } from '../../../proto/shared/diagnosis/groups/verdict.ts';
-import type {
-  BrokerIncidents,
-  Incident,
-} from '../../../proto/shared/diagnosis/incidents/incidents.ts';
 import type { Traffic } from '../../../proto/http/common-schemas.ts';
 import type { History, HistoryQuery } from '../../../proto/http/history.ts';
 import type { BrokerIncidentsQuery } from '../../../proto/http/incidents.ts';
@@ -12,6 +7,11 @@ import type {
 } from '../../../proto/http/partition-contents.ts';
 import type { PermissionsQuery, Rights } from '../../../proto/http/users.ts';
 import type { WhyQuery } from '../../../proto/http/why.ts';
+import type { Reason } from '../../../proto/shared/diagnosis/groups/verdict.ts';
+import type {
+  BrokerIncidents,
+  Incident,
+} from '../../../proto/shared/diagnosis/incidents/incidents.ts';
 import type { ListSort } from '../../../proto/shared/text/search/list-search.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import type { QueryResults } from '../../runtime/queries/partition-query.ts';

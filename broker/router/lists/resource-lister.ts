@@ -1,6 +1,6 @@
+import { severitySortFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { GroupHealth } from '../../../proto/shared/diagnosis/groups/group-health.ts';
 import { severityScore, troubleScore } from '../../../proto/shared/diagnosis/groups/verdict.ts';
-import { severitySortFeatureLevel } from '../../../proto/log/feature-level.ts';
 import {
   type GroupSort,
   type ListSearch,

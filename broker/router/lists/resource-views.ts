@@ -1,10 +1,10 @@
 // Builds the views of queues, subscriptions and topics from their definitions and the stats of
 // their partitions.
 
+import type { GroupOptions } from '../../../proto/options.ts';
 import { instantOf } from '../../../proto/shared/diagnosis/format-text.ts';
 import type { GroupHealth, Symptoms } from '../../../proto/shared/diagnosis/groups/group-health.ts';
 import { type Reason, verdictOf } from '../../../proto/shared/diagnosis/groups/verdict.ts';
-import type { GroupOptions } from '../../../proto/options.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { firstLevel } from '../../../proto/shared/text/topics/mqtt-names.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';

@@ -1,5 +1,5 @@
-import { fullQuotaText } from '../../../proto/shared/diagnosis/format-text.ts';
 import { fillerText } from '../../../proto/quotas.ts';
+import { fullQuotaText } from '../../../proto/shared/diagnosis/format-text.ts';
 import { type Actor, may } from '../../core/catalog/access/authorize.ts';
 import { isVisibleTo } from '../../core/catalog/access/resource-access.ts';
 import type { QueueRecord } from '../../core/catalog/catalog-record.ts';

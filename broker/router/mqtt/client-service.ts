@@ -1,3 +1,4 @@
+import { mqttFeatureLevel } from '../../../proto/log/feature-level.ts';
 import {
   type ClientFinding,
   type ClientSymptom,
@@ -6,7 +7,6 @@ import {
   refusalsMin,
   symptomsMax,
 } from '../../../proto/shared/diagnosis/client-causes.ts';
-import { mqttFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { trafficSecondsMax } from '../../../proto/shared/text/search/list-search.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { type Actor, may, requireAllowed } from '../../core/catalog/access/authorize.ts';

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { chartSpans } from '../../../proto/shared/diagnosis/chart-spans.ts';
 import { type IEntry, Outcome } from '../../../proto/log/log-messages.ts';
+import { chartSpans } from '../../../proto/shared/diagnosis/chart-spans.ts';
 import { Random } from '../../test/simulation/random.ts';
 import { ChartedPartitionState, decodeCharts, encodeCharts } from './partition-charts.ts';
 import { shortenLargest } from './persist-charts.ts';

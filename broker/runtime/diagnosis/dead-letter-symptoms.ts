@@ -1,8 +1,9 @@
 // What a partition's leader reports about dead letters. Those that have just left by `deadTo` count
 // too.
+
+import { limits } from '../../../proto/limits.ts';
 import { errorLine } from '../../../proto/shared/diagnosis/error-pattern.ts';
 import type { Symptoms } from '../../../proto/shared/diagnosis/groups/group-health.ts';
-import { limits } from '../../../proto/limits.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { type QuerySource, readEntries } from '../queries/query-source.ts';
 import { TimeSlicedReader } from '../queries/time-sliced-reader.ts';

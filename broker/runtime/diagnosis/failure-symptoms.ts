@@ -1,11 +1,11 @@
 // The symptoms of a group's failed attempts, as its partition's leader reports them.
 
+import { limits } from '../../../proto/limits.ts';
 import { listedCausesMax } from '../../../proto/shared/diagnosis/comparison/failure-causes.ts';
 import { causeIdOf, errorLine } from '../../../proto/shared/diagnosis/error-pattern.ts';
 import type { AttemptStats } from '../../../proto/shared/diagnosis/groups/attempt-stats.ts';
 import { failuresQuietMs } from '../../../proto/shared/diagnosis/groups/failed-attempts.ts';
 import type { Symptoms } from '../../../proto/shared/diagnosis/groups/group-health.ts';
-import { limits } from '../../../proto/limits.ts';
 import { FailureRatio } from '../../core/diagnosis/attempts/failure-ratio.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { openIncident } from '../../core/groups/incident-records.ts';

@@ -1,6 +1,6 @@
+import { countBefore } from '../../../proto/shared/binary-search.ts';
 import { type GroupHealth, healthOf } from '../../../proto/shared/diagnosis/groups/group-health.ts';
 import { severityScore, troubleScore } from '../../../proto/shared/diagnosis/groups/verdict.ts';
-import { countBefore } from '../../../proto/shared/binary-search.ts';
 import {
   type GroupSort,
   oldestScore,

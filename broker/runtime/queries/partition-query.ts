@@ -1,6 +1,6 @@
-import type { Symptoms } from '../../../proto/shared/diagnosis/groups/group-health.ts';
 import type { CountRange } from '../../../proto/http/update-preview.ts';
 import type { StoredKind } from '../../../proto/quotas.ts';
+import type { Symptoms } from '../../../proto/shared/diagnosis/groups/group-health.ts';
 import type { PartitionRule } from '../../../proto/shared/postponement.ts';
 import type { GroupSort } from '../../../proto/shared/text/search/list-search.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';

@@ -10,8 +10,9 @@
 // the response to a receive reports an empty partition. No message is stranded: a leader repeats
 // all notices after a failed call, in a new term and every ten seconds, and a partition that no
 // call covers is always asked. A receive that has no time for a notice asks each leading node once.
-import type { WorkerIdentity } from '../../../proto/shared/diagnosis/worker-name.ts';
+
 import { noticesFeatureLevel } from '../../../proto/log/feature-level.ts';
+import type { WorkerIdentity } from '../../../proto/shared/diagnosis/worker-name.ts';
 import type { LeaderCache } from '../membership/leader-cache.ts';
 import type { PeerCalls } from '../membership/peer-calls.ts';
 import type { After } from '../time/clock.ts';

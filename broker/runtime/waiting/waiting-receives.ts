@@ -1,5 +1,5 @@
-import { type WorkerIdentity, workerKey } from '../../../proto/shared/diagnosis/worker-name.ts';
 import { limits } from '../../../proto/limits.ts';
+import { type WorkerIdentity, workerKey } from '../../../proto/shared/diagnosis/worker-name.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { type BacklogNotice, unknownBacklog } from './watch-calls.ts';
 

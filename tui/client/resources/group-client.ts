@@ -1,5 +1,3 @@
-import type { Reason } from '../../../proto/shared/diagnosis/groups/verdict.ts';
-import type { Incident } from '../../../proto/shared/diagnosis/incidents/incidents.ts';
 import type { FinishedPage, FinishedQuery } from '../../../proto/http/finished-messages.ts';
 import type {
   BrowsedMessage,
@@ -20,6 +18,8 @@ import type {
 } from '../../../proto/http/queues.ts';
 import type { Postponement } from '../../../proto/http/search-matches.ts';
 import { limits } from '../../../proto/limits.ts';
+import type { Reason } from '../../../proto/shared/diagnosis/groups/verdict.ts';
+import type { Incident } from '../../../proto/shared/diagnosis/incidents/incidents.ts';
 import { knownOptions, type MethodUsage } from '../known-options.ts';
 import type { ReceiveOptions } from '../receive/fetcher.ts';
 import { type GroupIdentity, OwnerGuard } from '../receive/owner-guard.ts';

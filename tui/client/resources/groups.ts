@@ -1,5 +1,3 @@
-import type { Reason } from '../../../proto/shared/diagnosis/groups/verdict.ts';
-import type { Incident } from '../../../proto/shared/diagnosis/incidents/incidents.ts';
 import type { DefinedGroup } from '../../../proto/http/definitions.ts';
 import type { History, HistoryQuery } from '../../../proto/http/history.ts';
 import type { GroupPaths } from '../../../proto/http/paths.ts';
@@ -14,6 +12,8 @@ import type {
 } from '../../../proto/http/queues.ts';
 import type { UpdatePreview } from '../../../proto/http/update-preview.ts';
 import { deletingOptionsIn } from '../../../proto/options.ts';
+import type { Reason } from '../../../proto/shared/diagnosis/groups/verdict.ts';
+import type { Incident } from '../../../proto/shared/diagnosis/incidents/incidents.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import {
   callOptions,

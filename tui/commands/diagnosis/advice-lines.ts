@@ -1,13 +1,13 @@
 // Prints advice. A command that stands alone in its line is safe to run at once. Any other has the
 // step that must come first beside it.
 
+import type { PermissionsQuery } from '../../../proto/http/users.ts';
 import { commandLines, withoutPermission } from '../../../proto/shared/diagnosis/advice.ts';
 import {
   type Advice,
   type AdvisedCommand,
   fullAdviceText,
 } from '../../../proto/shared/diagnosis/cause-definition.ts';
-import type { PermissionsQuery } from '../../../proto/http/users.ts';
 import { advisedCommand } from '../../text/suggested-commands.ts';
 import { type CommandContext, isHumanReadable } from '../command.ts';
 import { connectionTargetOf } from '../connection/connection-target.ts';

@@ -1,9 +1,9 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
+import { limits } from '../../../proto/limits.ts';
 import { listedCausesMax } from '../../../proto/shared/diagnosis/comparison/failure-causes.ts';
 import { causeIdOf } from '../../../proto/shared/diagnosis/error-pattern.ts';
-import { limits } from '../../../proto/limits.ts';
 import { type Chasqui, connect } from '../../client/client.ts';
 import { commandForms } from '../command-forms.ts';
 import { type CommandRig, withCommands } from '../test/with-commands.ts';

@@ -1,6 +1,6 @@
+import { groupOptions, noEffectPrefix } from '../../../proto/options.ts';
 import { formatRunTime, webhookStopText } from '../../../proto/shared/diagnosis/format-text.ts';
 import { earlierRulesText } from '../../../proto/shared/diagnosis/groups/postponed-messages.ts';
-import { groupOptions, noEffectPrefix } from '../../../proto/options.ts';
 import type { Chasqui, QueueClient, SubscriptionClient } from '../../client/client.ts';
 import type { Groups } from '../../client/internal.ts';
 import { type GroupDescription, unsettledCount } from '../../operations/group-description.ts';

@@ -1,8 +1,8 @@
+import { limits } from '../../../proto/limits.ts';
 import {
   conditionsText,
   type PostponeConditions,
 } from '../../../proto/shared/diagnosis/groups/postponed-messages.ts';
-import { limits } from '../../../proto/limits.ts';
 import { parseRate, smoothRate } from '../../../proto/shared/text/parse-rate.ts';
 import {
   ruleSearchProblem,

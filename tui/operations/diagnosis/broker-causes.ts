@@ -1,9 +1,9 @@
+import { clusterCausesFeatureLevel } from '../../../proto/log/feature-level.ts';
 import {
   describeCause,
   type FoundCause,
   nodeRowOf,
 } from '../../../proto/shared/diagnosis/cluster/node-causes.ts';
-import { clusterCausesFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type {
   BrokerCause,
   BrokerCauses,

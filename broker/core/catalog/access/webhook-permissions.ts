@@ -1,8 +1,8 @@
 // A webhook lives on the permissions of its owner and of the user or token that set its URL.
 
-import type { WebhookStop } from '../../../../proto/shared/diagnosis/groups/group-health.ts';
 import { teamsFeatureLevel } from '../../../../proto/log/feature-level.ts';
 import type { IEntry } from '../../../../proto/log/log-messages.ts';
+import type { WebhookStop } from '../../../../proto/shared/diagnosis/groups/group-health.ts';
 import { type GroupRecord, versionBumpEntry } from '../catalog-record.ts';
 import type { CatalogState } from '../catalog-state.ts';
 import type { AccessAction, Actor } from './authorize.ts';

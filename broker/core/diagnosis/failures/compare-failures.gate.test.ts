@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { FailureCause } from '../../../../proto/shared/diagnosis/comparison/failure-causes.ts';
 import type { IMessage } from '../../../../proto/log/log-messages.ts';
+import type { FailureCause } from '../../../../proto/shared/diagnosis/comparison/failure-causes.ts';
 import { runAllSteps } from '../../../../proto/shared/stepwise-work.ts';
 import { jobNameHeader } from '../../../../proto/shared/text/job-name.ts';
 import { parseSearch } from '../../search/parse-search.ts';

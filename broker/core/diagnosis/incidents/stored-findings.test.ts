@@ -1,11 +1,11 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { limits } from '../../../../proto/limits.ts';
 import type {
   FailureCause,
   SickWorker,
 } from '../../../../proto/shared/diagnosis/comparison/failure-causes.ts';
 import type { WaitFinding } from '../../../../proto/shared/diagnosis/comparison/wait-findings.ts';
-import { limits } from '../../../../proto/limits.ts';
 import { encodeFindings, mergeFindings } from './stored-findings.ts';
 
 const finding = (kind: WaitFinding['kind'], search?: string): WaitFinding => ({

@@ -2,6 +2,7 @@
 // ever fades: messages leave the history, and a new leader knows no earlier run times. So an
 // inspection that names fewer culprits is taken to know less, and not to prove them innocent.
 
+import { limits } from '../../../../proto/limits.ts';
 import type { FailureCause } from '../../../../proto/shared/diagnosis/comparison/failure-causes.ts';
 import type { WaitFinding } from '../../../../proto/shared/diagnosis/comparison/wait-findings.ts';
 import {
@@ -9,7 +10,6 @@ import {
   changeFacts,
   type LoadChanges,
 } from '../../../../proto/shared/diagnosis/groups/load-changes.ts';
-import { limits } from '../../../../proto/limits.ts';
 import type { StoredIncident } from '../../groups/incident-records.ts';
 
 /** The result of an inspection, in the form of the REST response. */

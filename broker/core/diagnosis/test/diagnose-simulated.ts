@@ -1,6 +1,7 @@
 // Samples a simulated queue as its leader would, and compares its messages.
-import type { WaitFinding } from '../../../../proto/shared/diagnosis/comparison/wait-findings.ts';
+
 import type { IMessage } from '../../../../proto/log/log-messages.ts';
+import type { WaitFinding } from '../../../../proto/shared/diagnosis/comparison/wait-findings.ts';
 import { runAllSteps } from '../../../../proto/shared/stepwise-work.ts';
 import { jobNameHeader } from '../../../../proto/shared/text/job-name.ts';
 import type { Lease } from '../../dispatch/leases/lease.ts';

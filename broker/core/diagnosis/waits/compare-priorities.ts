@@ -4,9 +4,9 @@
 // waiting ones, so a comparison would always accuse them. They are named only if they take most of
 // the workers' time, or of a rate, while a message of lower priority misses its reserved delivery.
 
+import { limits } from '../../../../proto/limits.ts';
 import type { WaitFinding } from '../../../../proto/shared/diagnosis/comparison/wait-findings.ts';
 import { noiseMs } from '../../../../proto/shared/diagnosis/groups/load-changes.ts';
-import { limits } from '../../../../proto/limits.ts';
 import { sumOf } from '../../../../proto/shared/sum.ts';
 import { hasTrait, lacksTrait, type MessageTerms, priorityOf } from '../traits/message-terms.ts';
 import { coverageMin } from '../traits/suspect-traits.ts';

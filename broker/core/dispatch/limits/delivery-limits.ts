@@ -1,7 +1,8 @@
 // The limits that can keep a group's ready messages from its consumers. This is their only list:
 // delivery asks it how many messages may go, and `bottleneck-tracker.ts` asks it which limit is in the way.
-import type { DeliveryLimit } from '../../../../proto/shared/diagnosis/groups/delivery-limits.ts';
+
 import { limits } from '../../../../proto/limits.ts';
+import type { DeliveryLimit } from '../../../../proto/shared/diagnosis/groups/delivery-limits.ts';
 import { sumOf } from '../../../../proto/shared/sum.ts';
 import { firstOf } from '../../first-items.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';

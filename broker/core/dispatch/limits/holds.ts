@@ -1,6 +1,6 @@
-import { workerName } from '../../../../proto/shared/diagnosis/worker-name.ts';
 import type { HoldResult, HoldScope } from '../../../../proto/holds.ts';
 import { limits } from '../../../../proto/limits.ts';
+import { workerName } from '../../../../proto/shared/diagnosis/worker-name.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import type { ChosenMessage } from '../../groups/order/delivery-lane.ts';
 import type { Lease } from '../leases/lease.ts';

@@ -1,7 +1,7 @@
-import { expiryErrorOf, isSqsConsumer } from '../../../../proto/shared/diagnosis/sqs-workers.ts';
 import type { ErrorCode } from '../../../../proto/error-catalogue.ts';
 import { limits } from '../../../../proto/limits.ts';
 import type { IEntry } from '../../../../proto/log/log-messages.ts';
+import { expiryErrorOf, isSqsConsumer } from '../../../../proto/shared/diagnosis/sqs-workers.ts';
 import { shownDueTime } from '../../../../proto/shared/postponement.ts';
 import { backoffMs } from '../../backoff.ts';
 import type { GroupDispatcher } from '../../dispatch/group-dispatcher.ts';

@@ -1,9 +1,9 @@
+import type { Cluster } from '../../../../proto/http/cluster.ts';
 import { divergedReplicaRow } from '../../../../proto/shared/diagnosis/cluster/diverged-replicas.ts';
 import {
   chosenRisk,
   refusesWrites,
 } from '../../../../proto/shared/diagnosis/cluster/replica-causes.ts';
-import type { Cluster } from '../../../../proto/http/cluster.ts';
 import { listText } from '../../../../proto/shared/text/join-words.ts';
 import { causesIn } from '../../../operations/cluster/cluster-findings.ts';
 import { commaCountText } from '../../../text/number-text.ts';

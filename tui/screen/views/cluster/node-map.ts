@@ -1,5 +1,5 @@
-import { refusesWrites } from '../../../../proto/shared/diagnosis/cluster/replica-causes.ts';
 import type { Cluster } from '../../../../proto/http/cluster.ts';
+import { refusesWrites } from '../../../../proto/shared/diagnosis/cluster/replica-causes.ts';
 import type { ClusterReport } from '../../../operations/cluster/cluster-report.ts';
 import {
   isReplicaMissing,

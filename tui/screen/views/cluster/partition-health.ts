@@ -1,5 +1,5 @@
-import { partitionProblemOf } from '../../../../proto/shared/diagnosis/cluster/replica-causes.ts';
 import type { Cluster } from '../../../../proto/http/cluster.ts';
+import { partitionProblemOf } from '../../../../proto/shared/diagnosis/cluster/replica-causes.ts';
 import type { ReportedNode } from '../../../operations/cluster/cluster-report.ts';
 import { replicaSyncState } from '../../../operations/cluster/replica-placement.ts';
 

@@ -1,9 +1,9 @@
 // The views of queues and of subscriptions. Both are called groups, and they differ in little more
 // than a filter.
 
+import { groupOptions } from '../../../../proto/options.ts';
 import { failureCauses } from '../../../../proto/shared/diagnosis/comparison/missing-comparison.ts';
 import { formatRunTime } from '../../../../proto/shared/diagnosis/format-text.ts';
-import { groupOptions } from '../../../../proto/options.ts';
 import type { Chasqui, Consumer } from '../../../client/client.ts';
 import { unsettledCount } from '../../../operations/group-description.ts';
 import type { ListedByNoun } from '../../../operations/lists-and-totals.ts';

@@ -21,8 +21,8 @@ import {
 } from './bodies/request-body.ts';
 import { allowOrigins } from './cors.ts';
 import { handleErrors, respondToBrokenRequest, sendFailure } from './error-responses.ts';
-import { EventStreamRegistry } from './events/event-stream-registry.ts';
-import { FeedViewers } from './events/feed-viewers.ts';
+import { EventStreamRegistry } from './sse/event-stream-registry.ts';
+import { FeedViewers } from './sse/feed-viewers.ts';
 import { LongPolls } from './long-polls.ts';
 import { describeApi } from './openapi/api-document.ts';
 import { addReferencePages } from './openapi/reference-pages.ts';

@@ -7,9 +7,9 @@ import type { Auth, Identity } from '../../auth/auth.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { auditedFields } from '../audited-fields.ts';
 import type { ListenerContext } from '../listener.ts';
-import type { ListenerClock } from './events/event-stream.ts';
-import type { EventStreamRegistry } from './events/event-stream-registry.ts';
-import type { FeedViewers } from './events/feed-viewers.ts';
+import type { ListenerClock } from './sse/event-stream.ts';
+import type { EventStreamRegistry } from './sse/event-stream-registry.ts';
+import type { FeedViewers } from './sse/feed-viewers.ts';
 import { isSmallBody } from './heartbeat-rate-limit.ts';
 import type { LongPolls } from './long-polls.ts';
 

@@ -21,8 +21,6 @@ import {
 } from './bodies/request-body.ts';
 import { allowOrigins } from './cors.ts';
 import { handleErrors, respondToBrokenRequest, sendFailure } from './error-responses.ts';
-import { EventStreamRegistry } from './sse/event-stream-registry.ts';
-import { FeedViewers } from './sse/feed-viewers.ts';
 import { LongPolls } from './long-polls.ts';
 import { describeApi } from './openapi/api-document.ts';
 import { addReferencePages } from './openapi/reference-pages.ts';
@@ -57,6 +55,8 @@ import { topicRoutes } from './routes/topics.ts';
 import { updatePreviewRoutes } from './routes/update-previews.ts';
 import { userRoutes } from './routes/users.ts';
 import { SocketRegistry } from './socket/socket-upgrade.ts';
+import { EventStreamRegistry } from './sse/event-stream-registry.ts';
+import { FeedViewers } from './sse/feed-viewers.ts';
 import { staggerFirstRequests } from './stagger-first-requests.ts';
 import { limitResponses } from './unsent-responses.ts';
 

@@ -7,11 +7,11 @@ import type { Auth, Identity } from '../../auth/auth.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { auditedFields } from '../audited-fields.ts';
 import type { ListenerContext } from '../listener.ts';
+import { isSmallBody } from './heartbeat-rate-limit.ts';
+import type { LongPolls } from './long-polls.ts';
 import type { ListenerClock } from './sse/event-stream.ts';
 import type { EventStreamRegistry } from './sse/event-stream-registry.ts';
 import type { FeedViewers } from './sse/feed-viewers.ts';
-import { isSmallBody } from './heartbeat-rate-limit.ts';
-import type { LongPolls } from './long-polls.ts';
 
 const requestIdForm = /^[\x20-\x7e]{1,128}$/;
 

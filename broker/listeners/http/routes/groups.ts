@@ -20,13 +20,13 @@ import { browsePageJson, finishedPageJson } from '../bodies/message-json.ts';
 import { withInstants } from '../bodies/timestamps.ts';
 import { MessageId, routeDefiner } from '../define-route.ts';
 import { disconnectSignalOf } from '../disconnect-signal.ts';
-import { streamHeaders } from '../sse/event-format.ts';
-import type { StreamOptions } from '../sse/event-stream.ts';
 import { messageLimit } from '../list-query.ts';
 import { consumerOf, type ReceiveCall, receive, settle } from '../message-calls.ts';
 import { apiExamples } from '../openapi/api-examples.ts';
 import { countReserved, readWithinBudget, responseBytesMax } from '../read-within-budget.ts';
 import type { RestRoute, RouteContext } from '../request-handling.ts';
+import { streamHeaders } from '../sse/event-format.ts';
+import type { StreamOptions } from '../sse/event-stream.ts';
 
 /**
  * The names with which each shared REST route is generated twice: for queues and for subscriptions.

@@ -19,10 +19,10 @@ import { invalidField } from '../../../router/input-checks.ts';
 import { feedPageJson, latestMessagesJson } from '../bodies/message-json.ts';
 import { withInstants } from '../bodies/timestamps.ts';
 import { routeDefiner } from '../define-route.ts';
-import { streamFeed } from '../sse/feed-stream.ts';
 import { apiExamples } from '../openapi/api-examples.ts';
 import { pollWithinBudget, readWithinBudget, responseBytesMax } from '../read-within-budget.ts';
 import type { RouteContext } from '../request-handling.ts';
+import { streamFeed } from '../sse/feed-stream.ts';
 
 const route = routeDefiner('messages');
 const keptSeconds = limits.feedKeepMs / 1000;

@@ -34,8 +34,7 @@ const copiedFiles = [
   'migrations/migrations.ts',
 ];
 const sourceFiles = '{broker,deploy/provision,migrations,proto,storage-adapters,tui}/**/*.{ts,tsx}';
-const notShipped =
-  /\.test\.|\.d\.ts$|\/(?:test|bench|conformance|statements)\/|^tui\/(?:pictures|reference)\//;
+const notShipped = /\.test\.|\.d\.ts$|\/(?:test|bench|conformance|statements)\//;
 
 /**
  * Builds the directory `chasqui` for each platform once. It has the layout of a clone, so the

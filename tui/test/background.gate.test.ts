@@ -2,7 +2,7 @@ import * as assert from 'uvu/assert';
 import { withTemporaryDirectory } from '../../broker/test/rig/temporary-directory.ts';
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
-import { withTmuxTerminal } from '../pictures/tmux-terminal.ts';
+import { withTmuxTerminal } from '../../docs/tools/pictures/tmux-terminal.ts';
 import { main, processesOf, wide } from './with-up-command.ts';
 
 const test = testUnless(missingPackage('tmux'));

@@ -4,7 +4,7 @@ import { withTemporaryDirectory } from '../../broker/test/rig/temporary-director
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { withNode } from '../../broker/test/rig/with-node.ts';
-import { withTmuxTerminal } from '../pictures/tmux-terminal.ts';
+import { withTmuxTerminal } from '../../docs/tools/pictures/tmux-terminal.ts';
 import { main, wide } from './with-up-command.ts';
 
 const test = testUnless(missingPackage('tmux', 'zsh', 'fish'));

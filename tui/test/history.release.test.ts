@@ -5,7 +5,7 @@ import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { zookeeperPackages } from '../../broker/test/rig/with-zookeeper.ts';
 import type { Chasqui, History } from '../client/client.ts';
 import { spawnChasqui } from '../commands/test/spawn-chasqui.ts';
-import { type TmuxTerminal, withTmuxTerminal } from '../pictures/tmux-terminal.ts';
+import { type TmuxTerminal, withTmuxTerminal } from '../../docs/tools/pictures/tmux-terminal.ts';
 import { timeOfDayText } from '../text/number-text.ts';
 import { type TestCluster, withCluster } from './with-cluster.ts';
 import { main, wide } from './with-up-command.ts';

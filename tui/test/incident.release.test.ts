@@ -7,7 +7,7 @@ import { longPatienceMs, waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { zookeeperPackages } from '../../broker/test/rig/with-zookeeper.ts';
 import { connect } from '../client/client.ts';
 import type { ClusterFile } from '../commands/up/cluster/cluster-file.ts';
-import { withTmuxTerminal } from '../pictures/tmux-terminal.ts';
+import { withTmuxTerminal } from '../../docs/tools/pictures/tmux-terminal.ts';
 import { orders } from '../screen/messages/test/queue-fixtures.ts';
 import { main, narrow, processesOf, quit, wide, withUpCommand } from './with-up-command.ts';
 

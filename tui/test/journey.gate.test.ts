@@ -8,7 +8,7 @@ import { withTemporaryDirectory } from '../../broker/test/rig/temporary-director
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { type MysqlRig, mariadbPackages, withMariadb } from '../../broker/test/rig/with-mysql.ts';
-import { withTmuxTerminal } from '../pictures/tmux-terminal.ts';
+import { withTmuxTerminal } from '../../docs/tools/pictures/tmux-terminal.ts';
 import {
   createTopics,
   deleteAll,

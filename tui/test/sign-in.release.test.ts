@@ -6,7 +6,7 @@ import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { ContextStore } from '../client/contexts/context-store.ts';
 import { password, runCommandLine, withCommands } from '../commands/test/with-commands.ts';
 import { withTlsCommands } from '../commands/test/with-tls-commands.ts';
-import { withTmuxTerminal } from '../pictures/tmux-terminal.ts';
+import { withTmuxTerminal } from '../../docs/tools/pictures/tmux-terminal.ts';
 import { main, narrow, quit, withUpCommand } from './with-up-command.ts';
 
 const test = testUnless(missingPackage('tmux'));

@@ -1,6 +1,6 @@
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
-import type { TmuxTerminal } from '../pictures/tmux-terminal.ts';
+import type { TmuxTerminal } from '../../docs/tools/pictures/tmux-terminal.ts';
 
 /** The names that tmux has for the keys that the screen shows. */
 const tmuxKeys: Readonly<Record<string, string>> = { Esc: 'Escape', '↓': 'Down', '↑': 'Up' };

@@ -6,7 +6,7 @@ import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { connect } from '../client/client.ts';
 import { spawnChasqui } from '../commands/test/spawn-chasqui.ts';
-import { withTmuxTerminal } from '../pictures/tmux-terminal.ts';
+import { withTmuxTerminal } from '../../docs/tools/pictures/tmux-terminal.ts';
 import { createShop } from '../screen/test/shop-fixture.ts';
 import {
   assertTerminalRestored,

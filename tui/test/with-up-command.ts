@@ -8,7 +8,7 @@ import {
   type TerminalSize,
   type TmuxTerminal,
   withTmuxTerminal,
-} from '../pictures/tmux-terminal.ts';
+} from '../../docs/tools/pictures/tmux-terminal.ts';
 
 const node = process.execPath;
 export const main = join(import.meta.dirname, '../main.js');

@@ -1,5 +1,5 @@
 import * as assert from 'uvu/assert';
-import { withTmuxTerminal } from '../../../tui/pictures/tmux-terminal.ts';
+import { withTmuxTerminal } from '../../../docs/tools/pictures/tmux-terminal.ts';
 import {
   createTopics,
   deleteAll,

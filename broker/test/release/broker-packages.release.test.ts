@@ -13,7 +13,7 @@ import {
 import { dirname, join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { linksOf } from '../../../deploy/release/markdown-links.ts';
-import { withTmuxTerminal } from '../../../tui/pictures/tmux-terminal.ts';
+import { withTmuxTerminal } from '../../../docs/tools/pictures/tmux-terminal.ts';
 import { environmentOf, execForm, readDockerfile } from '../deploy/read-dockerfile.ts';
 import { readUnit, valuesOf } from '../deploy/read-unit.ts';
 import { runOfService } from '../deploy/service-run.ts';

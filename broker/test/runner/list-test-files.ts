@@ -27,6 +27,7 @@ export const sourceDirectories = [
   'proto',
   'migrations',
   'examples',
+  'docs/tools',
   'deploy/provision',
 ] as const;
 

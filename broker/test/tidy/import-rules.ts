@@ -380,7 +380,7 @@ export const layers: readonly Layer[] = [
     node: true,
   },
   {
-    at: ['tui/reference/'],
+    at: ['docs/tools/reference/'],
     ours: ['tui/commands/', 'tui/screen/', 'tui/text/', 'proto/', 'broker/metrics/metric-table.ts'],
     packages: [],
     node: true,
@@ -407,7 +407,12 @@ export const layers: readonly Layer[] = [
   },
   { at: ['tui/screen/'], ours: belowScreen, packages: [], node: true },
   {
-    at: ['tui/testing/', 'tui/pictures/', 'tui/compile-cache.ts', 'tui/run-with-newer-node.ts'],
+    at: [
+      'tui/testing/',
+      'docs/tools/pictures/',
+      'tui/compile-cache.ts',
+      'tui/run-with-newer-node.ts',
+    ],
     ours: ['tui/commands/', 'tui/screen/', ...belowCommands],
     packages: [],
     node: true,

@@ -6,7 +6,7 @@ import { missingPackage, testUnless } from '../../../../broker/test/rig/test-unl
 import { longPatienceMs } from '../../../../broker/test/rig/wait-until.ts';
 import { zookeeperPackages } from '../../../../broker/test/rig/with-zookeeper.ts';
 import { connect } from '../../../client/client.ts';
-import { withTmuxTerminal } from '../../../pictures/tmux-terminal.ts';
+import { withTmuxTerminal } from '../../../../docs/tools/pictures/tmux-terminal.ts';
 import { main, wide } from '../../../test/with-up-command.ts';
 import { runCommandLine } from '../../test/with-commands.ts';
 import { readClusterFile } from './cluster-file.ts';

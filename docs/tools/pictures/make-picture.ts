@@ -23,7 +23,7 @@ const { values, positionals } = parseArgs({
 });
 const { view, size, stdin, light: isLight } = values;
 const isStill = stdin || view !== undefined;
-const [file = isStill ? `${view ?? 'screen'}.svg` : 'tui/pictures/screen.svg'] = positionals;
+const [file = isStill ? `${view ?? 'screen'}.svg` : 'docs/tools/pictures/screen.svg'] = positionals;
 const bytesMax = 500_000;
 
 function still(): string {

@@ -4,12 +4,12 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Chasqui, connect } from '../client/client.ts';
-import { type ViewName, views } from '../commands/ui/view-names.ts';
-import { pollUntil } from '../commands/up/poll-until.ts';
+import { type Chasqui, connect } from '../../../tui/client/client.ts';
+import { type ViewName, views } from '../../../tui/commands/ui/view-names.ts';
+import { pollUntil } from '../../../tui/commands/up/poll-until.ts';
 import { type TmuxTerminal, withTmuxTerminal } from './tmux-terminal.ts';
 
-export const main = join(import.meta.dirname, '../main.js');
+export const main = join(import.meta.dirname, '../../../tui/main.js');
 export const frameMs = 500;
 const size = { columns: 120, rows: 40 };
 const patienceMs = 180_000;

@@ -1,5 +1,5 @@
-import { dotsOf } from '../screen/terminal/braille.ts';
-import { graphemes, textWidth } from '../screen/terminal/text-width.ts';
+import { dotsOf } from '../../../tui/screen/terminal/braille.ts';
+import { graphemes, textWidth } from '../../../tui/screen/terminal/text-width.ts';
 import type { CellRun, Colour } from './terminal-cells.ts';
 
 /**

@@ -1,8 +1,8 @@
-import type { Option, OptionSet } from '../commands/option.ts';
-import { flagsOf } from '../commands/option-flags.ts';
-import { describeOption, optionFlags } from '../commands/parse-arguments.ts';
-import { nodeOptions } from '../commands/serve/node-options.ts';
-import { optionName } from '../text/option-text.ts';
+import type { Option, OptionSet } from '../../../tui/commands/option.ts';
+import { flagsOf } from '../../../tui/commands/option-flags.ts';
+import { describeOption, optionFlags } from '../../../tui/commands/parse-arguments.ts';
+import { nodeOptions } from '../../../tui/commands/serve/node-options.ts';
+import { optionName } from '../../../tui/text/option-text.ts';
 import { code, prose, sectionLink, table } from './markdown.ts';
 import { optionTables } from './options-section.ts';
 

@@ -1,9 +1,12 @@
-import { generalAdvice } from '../../proto/shared/diagnosis/advice.ts';
-import type { NodeCauseRow, QueueCauseRow } from '../../proto/shared/diagnosis/cause-definition.ts';
-import { clientFactsText, clientRows } from '../../proto/shared/diagnosis/client-causes.ts';
-import { nodeRows } from '../../proto/shared/diagnosis/cluster/node-causes.ts';
-import { failureRows } from '../../proto/shared/diagnosis/groups/queue-failures.ts';
-import { queueRows } from '../../proto/shared/diagnosis/groups/verdict.ts';
+import { generalAdvice } from '../../../proto/shared/diagnosis/advice.ts';
+import type {
+  NodeCauseRow,
+  QueueCauseRow,
+} from '../../../proto/shared/diagnosis/cause-definition.ts';
+import { clientFactsText, clientRows } from '../../../proto/shared/diagnosis/client-causes.ts';
+import { nodeRows } from '../../../proto/shared/diagnosis/cluster/node-causes.ts';
+import { failureRows } from '../../../proto/shared/diagnosis/groups/queue-failures.ts';
+import { queueRows } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import { code, page, prose, table } from './markdown.ts';
 
 function factsCell({ facts }: QueueCauseRow | NodeCauseRow): string {

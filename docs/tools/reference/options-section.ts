@@ -1,16 +1,16 @@
-import { limits } from '../../proto/limits.ts';
-import type { OptionSpec, OptionTable } from '../../proto/option-spec.ts';
+import { limits } from '../../../proto/limits.ts';
+import type { OptionSpec, OptionTable } from '../../../proto/option-spec.ts';
 import {
   groupOptions,
   messageOptions,
   newTopicOptions,
   queueMessageOptions,
   topicMessageOptions,
-} from '../../proto/options.ts';
-import { scheduleOptions } from '../../proto/schedule-options.ts';
-import { flagName, flagOf } from '../commands/option-flags.ts';
-import { optionFlags } from '../commands/parse-arguments.ts';
-import { flagKey, optionValueText } from '../text/option-text.ts';
+} from '../../../proto/options.ts';
+import { scheduleOptions } from '../../../proto/schedule-options.ts';
+import { flagName, flagOf } from '../../../tui/commands/option-flags.ts';
+import { optionFlags } from '../../../tui/commands/parse-arguments.ts';
+import { flagKey, optionValueText } from '../../../tui/text/option-text.ts';
 import { code, page, prose, table } from './markdown.ts';
 
 /** The tables of options, by the heading of their section. */

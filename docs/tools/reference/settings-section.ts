@@ -1,9 +1,9 @@
-import { adminPasswordVariable } from '../../proto/node-settings.ts';
-import { describeOption, optionFlags } from '../commands/parse-arguments.ts';
-import { storeCaVariable } from '../commands/serve/ca-settings.ts';
-import { secretVariable } from '../commands/serve/cluster-options.ts';
-import { nodeOptions } from '../commands/serve/node-options.ts';
-import { variableName } from '../commands/serve/node-variables.ts';
+import { adminPasswordVariable } from '../../../proto/node-settings.ts';
+import { describeOption, optionFlags } from '../../../tui/commands/parse-arguments.ts';
+import { storeCaVariable } from '../../../tui/commands/serve/ca-settings.ts';
+import { secretVariable } from '../../../tui/commands/serve/cluster-options.ts';
+import { nodeOptions } from '../../../tui/commands/serve/node-options.ts';
+import { variableName } from '../../../tui/commands/serve/node-variables.ts';
 import { code, page, prose, table } from './markdown.ts';
 
 export function settingsSection(): string {

@@ -2,9 +2,9 @@ import {
   type MetricDefinition,
   nodeMetricTable,
   queueMetricTable,
-} from '../../broker/metrics/metric-table.ts';
-import { errorCatalogue } from '../../proto/error-catalogue.ts';
-import { eventHelp, eventTable } from '../../proto/event-table.ts';
+} from '../../../broker/metrics/metric-table.ts';
+import { errorCatalogue } from '../../../proto/error-catalogue.ts';
+import { eventHelp, eventTable } from '../../../proto/event-table.ts';
 import { code, page, prose, table } from './markdown.ts';
 
 const opening = page(

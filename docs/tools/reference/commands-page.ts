@@ -1,8 +1,8 @@
-import type { AnyCommand } from '../commands/command.ts';
-import { connectionOptions, outputOptions } from '../commands/common-options.ts';
-import { exitCodes } from '../commands/exit-codes.ts';
-import { argumentText, describeOption } from '../commands/parse-arguments.ts';
-import { loadCommands } from '../commands/registry.ts';
+import type { AnyCommand } from '../../../tui/commands/command.ts';
+import { connectionOptions, outputOptions } from '../../../tui/commands/common-options.ts';
+import { exitCodes } from '../../../tui/commands/exit-codes.ts';
+import { argumentText, describeOption } from '../../../tui/commands/parse-arguments.ts';
+import { loadCommands } from '../../../tui/commands/registry.ts';
 import { flagList, OptionIndex, optionsTable } from './command-options.ts';
 import { code, page, prose, sectionLink, table } from './markdown.ts';
 

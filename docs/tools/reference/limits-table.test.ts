@@ -3,15 +3,15 @@
 import { readFileSync } from 'node:fs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { bridgeStatesMax } from '../../broker/listeners/mqtt/bridge-states.ts';
-import { mqttLimits } from '../../broker/listeners/mqtt/mqtt-limits.ts';
-import { packetItemsMax } from '../../broker/listeners/mqtt/packets/decode.ts';
-import { willBytesMax } from '../../broker/router/quotas/full-quotas.ts';
-import { lineBytesMax } from '../../broker/start/create-log.ts';
-import { callSocket } from '../../proto/calls/call-socket.ts';
-import { limits } from '../../proto/limits.ts';
-import { groupOptions } from '../../proto/options.ts';
-import { scheduleOptions } from '../../proto/schedule-options.ts';
+import { bridgeStatesMax } from '../../../broker/listeners/mqtt/bridge-states.ts';
+import { mqttLimits } from '../../../broker/listeners/mqtt/mqtt-limits.ts';
+import { packetItemsMax } from '../../../broker/listeners/mqtt/packets/decode.ts';
+import { willBytesMax } from '../../../broker/router/quotas/full-quotas.ts';
+import { lineBytesMax } from '../../../broker/start/create-log.ts';
+import { callSocket } from '../../../proto/calls/call-socket.ts';
+import { limits } from '../../../proto/limits.ts';
+import { groupOptions } from '../../../proto/options.ts';
+import { scheduleOptions } from '../../../proto/schedule-options.ts';
 
 const constants = {
   ...limits,

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
-import { type AccessRule, accessTable } from '../../proto/access-table.ts';
-import { keyGroups } from '../screen/key-bindings.ts';
-import { keyLabel } from '../screen/terminal/input-events.ts';
-import { fieldKeys } from '../screen/terminal/text-field.ts';
+import { type AccessRule, accessTable } from '../../../proto/access-table.ts';
+import { keyGroups } from '../../../tui/screen/key-bindings.ts';
+import { keyLabel } from '../../../tui/screen/terminal/input-events.ts';
+import { fieldKeys } from '../../../tui/screen/terminal/text-field.ts';
 import { causesSection } from './causes-section.ts';
 import { commandsPage } from './commands-page.ts';
 import { errorCodesPage } from './error-codes-page.ts';

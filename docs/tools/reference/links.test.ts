@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { parse } from 'yaml';
-import { linksOf, withoutSamples } from '../../deploy/release/markdown-links.ts';
-import { eventHelp, eventTable } from '../../proto/event-table.ts';
+import { linksOf, withoutSamples } from '../../../deploy/release/markdown-links.ts';
+import { eventHelp, eventTable } from '../../../proto/event-table.ts';
 
 function filesIn(directory: string): string[] {
   return readdirSync(directory, { withFileTypes: true }).flatMap((entry) => {

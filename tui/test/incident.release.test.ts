@@ -5,9 +5,9 @@ import { withTemporaryDirectory } from '../../broker/test/rig/temporary-director
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
 import { longPatienceMs, waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { zookeeperPackages } from '../../broker/test/rig/with-zookeeper.ts';
+import { withTmuxTerminal } from '../../docs/tools/pictures/tmux-terminal.ts';
 import { connect } from '../client/client.ts';
 import type { ClusterFile } from '../commands/up/cluster/cluster-file.ts';
-import { withTmuxTerminal } from '../../docs/tools/pictures/tmux-terminal.ts';
 import { orders } from '../screen/messages/test/queue-fixtures.ts';
 import { main, narrow, processesOf, quit, wide, withUpCommand } from './with-up-command.ts';
 

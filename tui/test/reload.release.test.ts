@@ -8,8 +8,8 @@ import { withTemporaryDirectory } from '../../broker/test/rig/temporary-director
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
 import { registerUser } from '../../broker/test/rig/test-users.ts';
 import { slowly, waitUntil } from '../../broker/test/rig/wait-until.ts';
-import { type Spawned, spawnChasqui } from '../commands/test/spawn-chasqui.ts';
 import { withTmuxTerminal } from '../../docs/tools/pictures/tmux-terminal.ts';
+import { type Spawned, spawnChasqui } from '../commands/test/spawn-chasqui.ts';
 import { main, narrow, processesOf } from './with-up-command.ts';
 
 const test = testUnless(missingPackage('tmux'));

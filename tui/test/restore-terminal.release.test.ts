@@ -5,10 +5,10 @@ import { processIsAlive } from '../../broker/test/rig/process-is-alive.ts';
 import { withTemporaryDirectory } from '../../broker/test/rig/temporary-directory.ts';
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
+import { withTmuxTerminal } from '../../docs/tools/pictures/tmux-terminal.ts';
 import { connect } from '../client/client.ts';
 import { spawnChasqui } from '../commands/test/spawn-chasqui.ts';
 import { isReady, readNodeFile } from '../commands/up/local-node.ts';
-import { withTmuxTerminal } from '../../docs/tools/pictures/tmux-terminal.ts';
 import {
   assertTerminalRestored,
   main,

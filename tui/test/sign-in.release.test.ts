@@ -3,10 +3,10 @@ import { freePorts } from '../../broker/test/rig/free-ports.ts';
 import { withTemporaryDirectory } from '../../broker/test/rig/temporary-directory.ts';
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
+import { withTmuxTerminal } from '../../docs/tools/pictures/tmux-terminal.ts';
 import { ContextStore } from '../client/contexts/context-store.ts';
 import { password, runCommandLine, withCommands } from '../commands/test/with-commands.ts';
 import { withTlsCommands } from '../commands/test/with-tls-commands.ts';
-import { withTmuxTerminal } from '../../docs/tools/pictures/tmux-terminal.ts';
 import { main, narrow, quit, withUpCommand } from './with-up-command.ts';
 
 const test = testUnless(missingPackage('tmux'));

@@ -4,9 +4,9 @@ import * as assert from 'uvu/assert';
 import { withTemporaryDirectory } from '../../broker/test/rig/temporary-directory.ts';
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
+import { withTmuxTerminal } from '../../docs/tools/pictures/tmux-terminal.ts';
 import { connect } from '../client/client.ts';
 import { spawnChasqui } from '../commands/test/spawn-chasqui.ts';
-import { withTmuxTerminal } from '../../docs/tools/pictures/tmux-terminal.ts';
 import { createShop } from '../screen/test/shop-fixture.ts';
 import {
   assertTerminalRestored,

@@ -5,8 +5,8 @@ import { withTemporaryDirectory } from '../../../../broker/test/rig/temporary-di
 import { missingPackage, testUnless } from '../../../../broker/test/rig/test-unless.ts';
 import { longPatienceMs } from '../../../../broker/test/rig/wait-until.ts';
 import { zookeeperPackages } from '../../../../broker/test/rig/with-zookeeper.ts';
-import { connect } from '../../../client/client.ts';
 import { withTmuxTerminal } from '../../../../docs/tools/pictures/tmux-terminal.ts';
+import { connect } from '../../../client/client.ts';
 import { main, wide } from '../../../test/with-up-command.ts';
 import { runCommandLine } from '../../test/with-commands.ts';
 import { readClusterFile } from './cluster-file.ts';

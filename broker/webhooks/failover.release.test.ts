@@ -5,8 +5,8 @@ import { adminToken } from '../test/rig/test-users.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
 import { withCluster } from '../test/rig/with-cluster.ts';
 import { zookeeperPackages } from '../test/rig/with-zookeeper.ts';
-import { onTwoNodes } from '../test/seams/brokers.ts';
-import { urlOf } from '../test/seams/stage.ts';
+import { onTwoNodes } from '../test/failure-matrix/brokers.ts';
+import { urlOf } from '../test/failure-matrix/stage.ts';
 import { secret, withTarget } from './test/with-target.ts';
 
 keepRealFailureTimers();

@@ -9,7 +9,7 @@ import {
   testsOnOneNode,
 } from '../../test/mqtt/mqtt-node.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';
-import { grantPath, signUp } from '../../test/rights/people.ts';
+import { grantPath, signUp } from '../../test/permissions/people.ts';
 
 const onNode = testsOnOneNode({ store: 'memory:' });
 

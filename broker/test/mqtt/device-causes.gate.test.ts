@@ -9,7 +9,7 @@ import { trackedMax } from '../../router/diagnosis/symptom-tracker.ts';
 import { rememberedMax } from '../../router/mqtt/known-devices.ts';
 import { machineClock } from '../../runtime/time/clock.ts';
 import { waitUntil } from '../rig/wait-until.ts';
-import { grantPath } from '../rights/people.ts';
+import { grantPath } from '../permissions/people.ts';
 import { admin, type MqttNode, numbers, withMqttNode } from './mqtt-node.ts';
 import type { PacketClient } from './packet-client.ts';
 

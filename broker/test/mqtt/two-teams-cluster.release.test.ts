@@ -10,7 +10,7 @@ import { adminToken } from '../rig/test-users.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { withEmptyCluster } from '../rig/with-cluster.ts';
 import { zookeeperPackages } from '../rig/with-zookeeper.ts';
-import { type EntryNode, grantPath, Person, signUp } from '../rights/people.ts';
+import { type EntryNode, grantPath, Person, signUp } from '../permissions/people.ts';
 import { numbers, withMqttNode } from './mqtt-node.ts';
 import { PacketClient } from './packet-client.ts';
 

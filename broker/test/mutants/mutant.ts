@@ -2,8 +2,8 @@ import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ReplicaProfileName } from '../replication/replica-profile.ts';
 import type { TestFile } from '../runner/list-test-files.ts';
-import type { gateColumns } from '../seams/test-columns.ts';
-import { ships } from '../tidy/house-rules.ts';
+import type { gateColumns } from '../failure-matrix/test-columns.ts';
+import { ships } from '../lint/house-rules.ts';
 
 /** A deliberate bug, and the check that must detect it. */
 export interface Mutant {
@@ -49,7 +49,7 @@ export function filesOf(killer: Killer, files: readonly TestFile[]): TestFile[] 
   if ('simulator' in killer) {
     return [];
   }
-  const fragment = 'test' in killer ? killer.test : 'seams/failure-matrix.gate';
+  const fragment = 'test' in killer ? killer.test : 'failure-matrix/failure-matrix.gate';
   return files.filter(({ source }) => source.includes(fragment));
 }
 

@@ -1,8 +1,8 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { relative } from 'node:path';
-import { ships } from '../tidy/house-rules.ts';
-import { withoutComments } from '../tidy/read-imports.ts';
+import { ships } from '../lint/house-rules.ts';
+import { withoutComments } from '../lint/read-imports.ts';
 import { importedFiles } from './list-imports.ts';
 import type { TestFile } from './list-test-files.ts';
 

@@ -1,4 +1,4 @@
-// `node broker/test/tidy/count-lines.ts [CHECKOUT]` prints the lines of code in each directory
+// `node broker/test/lint/count-lines.ts [CHECKOUT]` prints the lines of code in each directory
 // outside tui/. Tests, comments, blank lines and generated code do not count.
 import { isTest } from './house-rules.ts';
 import { withoutComments } from './read-imports.ts';

@@ -24,7 +24,7 @@ export const ships = (path: string): boolean =>
   !/(?:^|\/)(?:test|bench|conformance)\//.test(path) &&
   !path.startsWith('examples/');
 
-const isOwnChecker = (path: string): boolean => path.startsWith('broker/test/tidy');
+const isOwnChecker = (path: string): boolean => path.startsWith('broker/test/lint');
 
 const houseRules: readonly HouseRule[] = [
   {

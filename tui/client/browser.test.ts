@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { freePorts } from '../../broker/test/rig/free-ports.ts';
 import { readImports, withoutComments } from '../../broker/test/lint/read-imports.ts';
+import { freePorts } from '../../broker/test/rig/free-ports.ts';
 import { ChasquiError, connect } from './browser.ts';
 import { rejection } from './test/rejection.ts';
 import { withNode, withNodeAndClient } from './test/with-node.ts';

@@ -8,8 +8,8 @@ import {
   replace,
   testsOnOneNode,
 } from '../../test/mqtt/mqtt-node.ts';
-import { waitUntil } from '../../test/rig/wait-until.ts';
 import { grantPath, signUp } from '../../test/permissions/people.ts';
+import { waitUntil } from '../../test/rig/wait-until.ts';
 
 const onNode = testsOnOneNode({ store: 'memory:' });
 

@@ -1,8 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { withLimits } from '../../router/test/mqtt-calls.ts';
-import { waitUntil } from '../rig/wait-until.ts';
 import { type Person, signUp } from '../permissions/people.ts';
+import { waitUntil } from '../rig/wait-until.ts';
 import { type MqttNode, numbers, testsOnOneNode, withMqttNode } from './mqtt-node.ts';
 
 const testOnNode = testsOnOneNode();

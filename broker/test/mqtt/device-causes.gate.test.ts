@@ -8,8 +8,8 @@ import { type BrokerCause, connect } from '../../../tui/client/client.ts';
 import { trackedMax } from '../../router/diagnosis/symptom-tracker.ts';
 import { rememberedMax } from '../../router/mqtt/known-devices.ts';
 import { machineClock } from '../../runtime/time/clock.ts';
-import { waitUntil } from '../rig/wait-until.ts';
 import { grantPath } from '../permissions/people.ts';
+import { waitUntil } from '../rig/wait-until.ts';
 import { admin, type MqttNode, numbers, withMqttNode } from './mqtt-node.ts';
 import type { PacketClient } from './packet-client.ts';
 

@@ -1,9 +1,9 @@
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ReplicaProfileName } from '../replication/replica-profile.ts';
-import type { TestFile } from '../runner/list-test-files.ts';
 import type { gateColumns } from '../failure-matrix/test-columns.ts';
 import { ships } from '../lint/house-rules.ts';
+import type { ReplicaProfileName } from '../replication/replica-profile.ts';
+import type { TestFile } from '../runner/list-test-files.ts';
 
 /** A deliberate bug, and the check that must detect it. */
 export interface Mutant {

@@ -16,7 +16,7 @@ export function findForbiddenImports({ path, text }: Source): string[] {
   }
   const layer = layerOf(path);
   if (layer === undefined) {
-    return [`${path}: belongs to no room of broker/test/lint/import-rules.ts`];
+    return [`${path}: belongs to no layer of broker/test/lint/import-rules.ts`];
   }
   return readImports(text)
     .filter((found) => !mayImport(layer, path, found))

@@ -78,7 +78,7 @@ const houseRules: readonly HouseRule[] = [
 ];
 
 /** File names that are forbidden because they do not describe the content. */
-const emptyNames = /^(?:.*-)?(?:utils?|helpers?|manager|common|misc|shared-code|index)$/;
+const emptyNames = /^(?:.*-)?(?:utils?|helpers?|manager|common|misc|shared-code)$|^index$/;
 
 export function findBrokenRules(source: Source): string[] {
   const { path, text } = source;

@@ -24,7 +24,7 @@ const storageContract = 'storage-adapters/storage-adapter.ts';
 const sdkEntries = ['tui/client/client.ts', 'tui/client/internal.ts'];
 const belowCommands = ['tui/operations/', 'tui/payloads/', 'tui/text/', ...sdkEntries, 'proto/'];
 /**
- * The screen runs a command as a form (a verb), describes its error, and itself fails as a command
+ * The screen runs a command as a form, describes its error, and itself fails as a command
  * does.
  */
 const belowScreen = [
@@ -44,8 +44,7 @@ export const layers: readonly Layer[] = [
       'broker/core/',
       'proto/',
       'broker/metrics/',
-      'type:broker/cluster/',
-      'broker/runtime/membership/peer-network.ts',
+      'type:broker/coordinator/',
       'broker/coordinator/controller-driver.ts',
       storageContract,
       'storage-adapters/retained-checksum.ts',
@@ -97,24 +96,13 @@ export const layers: readonly Layer[] = [
   },
   {
     at: ['broker/coordinator/zookeeper/'],
-    ours: [
-      'broker/core/',
-      'broker/coordinator/coordinator.ts',
-      'broker/runtime/time/clock.ts',
-      'proto/log/feature-level.ts',
-    ],
+    ours: ['broker/core/', 'broker/coordinator/coordinator.ts', 'proto/log/feature-level.ts'],
     packages: ['node-zookeeper-client', 'type:pino'],
     node: true,
   },
   {
     at: ['broker/coordinator/'],
-    ours: [
-      'broker/core/',
-      'proto/',
-      'broker/metrics/',
-      'type:broker/runtime/',
-      `type:${storageContract}`,
-    ],
+    ours: ['broker/core/', 'proto/', 'broker/metrics/', `type:${storageContract}`],
     packages: ['type:pino'],
     node: true,
   },
@@ -143,27 +131,14 @@ export const layers: readonly Layer[] = [
     ours: [
       'broker/plugin.ts',
       'broker/runtime/time/clock.ts',
-      'broker/listeners/audited-fields.ts',
+      'broker/listeners/plugin-session.ts',
       'broker/auth/',
       'storage-adapters/',
-      'proto/options.ts',
       'type:broker/',
       'type:proto/',
       ...coreErrors,
     ],
     packages: ['(computed)', 'type:pino'],
-    node: true,
-  },
-  {
-    at: ['broker/start/'],
-    ours: [
-      'proto/',
-      'type:broker/runtime/time/',
-      'broker/core/cluster/replica/replica-settings.ts',
-      'broker/peers/peer-settings.ts',
-      ...coreErrors,
-    ],
-    packages: ['type:pino'],
     node: true,
   },
   {
@@ -185,6 +160,12 @@ export const layers: readonly Layer[] = [
       'broker/listeners/zero-copy-payloads.ts',
     ],
     ours: [],
+    packages: [],
+    node: false,
+  },
+  {
+    at: ['broker/listeners/plugin-session.ts'],
+    ours: ['broker/listeners/audited-fields.ts', 'type:broker/', 'proto/', ...coreErrors],
     packages: [],
     node: false,
   },
@@ -242,7 +223,7 @@ export const layers: readonly Layer[] = [
       'broker/router/groups/group-consumer.ts',
       'broker/router/input-checks.ts',
       'type:broker/runtime/node-memory.ts',
-      'type:broker/runtime/waiting-budget.ts',
+      'type:broker/runtime/blocking-budget.ts',
       'type:broker/router/',
       'type:broker/auth/',
       'type:broker/core/',
@@ -354,10 +335,10 @@ export const layers: readonly Layer[] = [
       ...belowCommands,
       'dynamic:broker/main.ts',
       'type:broker/main.ts',
-      'type:broker/config/',
+      'type:broker/start/cluster-settings.ts',
       'dynamic:broker/plugins/',
-      'dynamic:broker/offline/',
-      'type:broker/offline/',
+      'dynamic:broker/admin/',
+      'type:broker/admin/',
     ],
     packages: [],
     node: true,

@@ -1,5 +1,5 @@
 // The failure matrix: each way in which messages travel (a row) goes through each mishap (a
-// column), with clients that stay alive. `SEAMS=restore npm test -- failure-matrix.gate` runs one
+// column), with clients that stay alive. `FAILURE=restore npm test -- failure-matrix.gate` runs one
 // column.
 import * as assert from 'uvu/assert';
 import type { SkippableTest } from '../rig/test-unless.ts';
@@ -16,8 +16,8 @@ export const releaseColumns = (Object.keys(columns) as ColumnName[]).filter(
 
 /** Adds one test for each of these columns. */
 export function testColumns(test: SkippableTest, names: readonly ColumnName[]): void {
-  const chosen = names.filter((name) => name === (process.env.SEAMS || name));
-  assert.ok(chosen.length > 0, `In this file, SEAMS must be one of: ${names.join(', ')}`);
+  const chosen = names.filter((name) => name === (process.env.FAILURE || name));
+  assert.ok(chosen.length > 0, `In this file, FAILURE must be one of: ${names.join(', ')}`);
 
   for (const name of chosen) {
     const { keeps, run } = columns[name];

@@ -79,7 +79,7 @@ export const deletionMutants: readonly Mutant[] = [
     killer: ofNodes,
   },
   {
-    name: 'deletion: a replica goes without an answer of the leader',
+    name: 'deletion: a replica goes without a response of the leader',
     find: 'confirmed !== version ||',
     replace: '',
     killer: ofNodes,

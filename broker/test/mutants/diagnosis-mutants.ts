@@ -57,7 +57,7 @@ export const diagnosisMutants: readonly Mutant[] = [
     killer: { test: 'healthy-controls.gate' },
   },
   {
-    name: 'diagnosis: a look that knows less replaces a finding',
+    name: 'diagnosis: an inspection that knows less replaces a finding',
     find: 'const { merged, hasOld } = mergeFindings(fresh, findingsIn(incident));',
     replace: 'const { merged, hasOld } = mergeFindings(fresh);',
     killer: { test: 'diagnosis/incident-examiner.gate' },

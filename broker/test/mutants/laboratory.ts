@@ -122,7 +122,7 @@ export class Laboratory {
   }
 
   async #test(killer: Killer): Promise<Kill | undefined> {
-    const variables = 'matrixColumn' in killer ? { SEAMS: killer.matrixColumn } : {};
+    const variables = 'matrixColumn' in killer ? { FAILURE: killer.matrixColumn } : {};
     const files = filesOf(killer, listTestFiles(this.#directory));
     if (files.length === 0) {
       throw new Error('No test file matches. Update `killer` in the table.');

@@ -9,7 +9,7 @@ export const logRollbackMutants: readonly Mutant[] = [
   {
     name: 'going back: a restored node continues its old history',
     find: 'await markAsRolledBack(storage, identity);',
-    file: 'offline/restore-store',
+    file: 'admin/restore-store',
     replace: '',
     killer: { matrixColumn: 'restore' },
   },

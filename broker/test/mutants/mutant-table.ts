@@ -16,13 +16,13 @@ import { replacementMutants } from './replacement-mutants.ts';
  */
 export const mutants: readonly Mutant[] = [
   {
-    name: 'fold: a purge does not update the counts',
+    name: 'state: a purge does not update the counts',
     find: 'this.#count(outcome, this.live);',
     replace: 'this.#count(outcome, 0);',
     killer: { simulator: 'standalone' },
   },
   {
-    name: 'fold: adjacent settled intervals are not merged',
+    name: 'state: adjacent settled intervals are not merged',
     find: 'const joinsLeft = index > 0 &&',
     replace: 'const joinsLeft = index < 0 &&',
     killer: { simulator: 'standalone' },
@@ -85,13 +85,13 @@ export const mutants: readonly Mutant[] = [
     name: 'request order: a temporary refusal uses up its sequence number',
     find: 'open < 0 ? messages.at(-1)!.sequence + 1',
     replace: 'open < messages.length ? messages.at(-1)!.sequence + 1',
-    killer: { test: 'request-order' },
+    killer: { test: 'reorder-buffer' },
   },
   {
     name: 'request order: the producer table forgets undecided numbers',
     find: 'producer.decidedBelow = message.decidedBelow - 1;',
     replace: 'producer.decidedBelow = allDecided;',
-    killer: { test: 'request-order' },
+    killer: { test: 'reorder-buffer' },
   },
   {
     name: 'dedup: a checkpoint omits dedup ids',

@@ -27,7 +27,7 @@ export const placementMutants: readonly Mutant[] = [
     killer: { test: 'compat/old-controller.test' },
   },
   {
-    name: 'placement: a move removes the leader before it has answered its requests',
+    name: 'placement: a move removes the leader before it has responded to its requests',
     find: 'const proposal = isDraining ? end :',
     replace: 'const proposal = true ? end :',
     killer: { test: 'scenarios/moved-leader.gate' },
@@ -39,9 +39,9 @@ export const placementMutants: readonly Mutant[] = [
     killer: { test: 'controller/node-disk-space.test' },
   },
   {
-    name: 'placement: open moves take no room',
+    name: 'placement: open moves take no space',
     find: 'this.#reserve(partition, node); }',
-    file: 'node-space',
+    file: 'node-disk-space',
     replace: '}',
     killer: { test: 'controller/node-disk-space.test' },
   },

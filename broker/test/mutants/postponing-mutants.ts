@@ -9,7 +9,7 @@ export const postponingMutants: readonly Mutant[] = [
     killer: { test: 'postpone/postponer.test' },
   },
   {
-    name: 'postponing: all matches get the same turn',
+    name: 'postponing: all matches get the same slot',
     find: 'this.#nextSlotAt = slotAt + this.#intervalMs;',
     replace: '',
     killer: { test: 'postpone/postponer.test' },

@@ -158,7 +158,7 @@ export const replacementMutants: readonly Mutant[] = [
   {
     name: 'replacement: a follower keeps its cancelled snapshot after it has resumed',
     find: 'this.#cancelled = undefined;',
-    file: 'following',
+    file: 'follower-role',
     replace: '',
     killer: ofPauses,
   },

@@ -142,7 +142,7 @@ async function runOnce(
     if (isDamagedFile(after)) {
       const onWaiting = (reason: string) => {
         events.record('node_waits', { reason });
-        node.startupStatusServer.show(() => reason);
+        node.statusServer.show(() => reason);
       };
       events.record('store_set_aside', {
         file: (await setDamagedStoreAside(settings, onWaiting, node.clock, signal)) ?? '',
@@ -159,7 +159,7 @@ async function runOnce(
     node.stopping.abort();
     node.certificates.close();
     await recordFailure(node.guard, node.clock, error);
-    await Promise.all([node.runtime.close(), node.startupStatusServer.close(), node.eventsSaved()]);
+    await Promise.all([node.runtime.close(), node.statusServer.close(), node.eventsSaved()]);
     await node.charts.close();
     node.stopWatching();
     throw error;
@@ -187,8 +187,8 @@ async function assembleNode(
   const files = readSettingFiles(settings);
   await prepareDataDirectory(settings.data);
 
-  const startupStatusServer = new StartupStatusServer({ ...settings, now: () => clock.now() }, log);
-  const storeTools = { log, startupStatusServer, signal, replacement: storage };
+  const statusServer = new StartupStatusServer({ ...settings, now: () => clock.now() }, log);
+  const storeTools = { log, statusServer, signal, replacement: storage };
   const { storage: usedStorage, guard, stopping } = await prepareStore(settings, storeTools);
 
   const { promise: failed, resolve: fail } = Promise.withResolvers<Error>();
@@ -241,7 +241,7 @@ async function assembleNode(
       about,
       certificates,
       guard,
-      startupStatusServer,
+      statusServer,
     })),
     acceptAlone: guard?.acceptAlone,
     acceptLoss: guard?.acceptLoss,
@@ -258,16 +258,7 @@ async function assembleNode(
     onFailure,
   });
   const charts = await persistCharts(runtime, clock, settings.data);
-  const services = {
-    clock,
-    log,
-    guard,
-    runtime,
-    metrics,
-    certificates,
-    startupStatusServer,
-    charts,
-  };
+  const services = { clock, log, guard, runtime, metrics, certificates, statusServer, charts };
   const watches = startWatches(settings, services);
   return {
     ...services,
@@ -338,7 +329,7 @@ interface Tools {
     'clusterId' | 'timelineId' | 'freeBytes' | 'reach' | 'health'
   >;
   readonly guard: StoreGuard | undefined;
-  readonly startupStatusServer: StartupStatusServer;
+  readonly statusServer: StartupStatusServer;
   readonly certificates: CertificateRenewal;
 }
 
@@ -347,7 +338,7 @@ const initialPartitions = ({ partitions }: NodeSettings) => partitions ?? limits
 /** Creates the coordinator and, in a cluster, the peer network. */
 async function openCoordination(
   settings: NodeSettings,
-  { log, clock, onFailure, about, certificates, guard, startupStatusServer }: Tools,
+  { log, clock, onFailure, about, certificates, guard, statusServer }: Tools,
 ): Promise<Pick<RuntimeOptions, 'coordinator' | 'cluster'>> {
   const { node, cluster, insecure } = settings;
   if (cluster === undefined) {
@@ -400,7 +391,7 @@ async function openCoordination(
       replica: timers.replica,
       coordinatorUrl: cluster.coordinator,
       forgetFailure: guard?.forgetFailure,
-      onWaiting: (reason) => startupStatusServer.show(() => reason),
+      onWaiting: (reason) => statusServer.show(() => reason),
       given: cluster.given,
       keepAside: (storage, partitions) =>
         exportReplicas(storage, partitions, settings.data, new Date(clock.now())),
@@ -422,12 +413,12 @@ async function startRuntime({
   runtime,
   log,
   failed,
-  startupStatusServer,
+  statusServer,
 }: NodeParts): Promise<void> {
   const stopLogging = clock.every(waitingMs, () => {
     log.info(waitingFor(settings, runtime));
     if (awaitedCatalogMembers(runtime).length > 0) {
-      startupStatusServer.show(() => waitingFor(settings, runtime));
+      statusServer.show(() => waitingFor(settings, runtime));
     }
   });
   try {
@@ -537,7 +528,7 @@ async function serve(node: NodeParts): Promise<RunningNode> {
   if (settings.localAdmin) {
     await maintainAdminToken(auth, runtime, data, log);
   }
-  await node.startupStatusServer.close();
+  await node.statusServer.close();
   const open = await openListeners(await node.loadListeners(), context, mqttContext, certificates);
   addresses.push(...open.map(({ address }) => address));
   await maintainNodeFile(node);

@@ -23,7 +23,7 @@ export interface StoreSettings {
 }
 
 interface StoreDependencies extends StartDependencies {
-  readonly startupStatusServer: StartupStatusServer;
+  readonly statusServer: StartupStatusServer;
   /** A store that replaces the one of the settings. */
   readonly replacement: StorageAdapter | undefined;
 }
@@ -46,7 +46,7 @@ export async function prepareStore(settings: StoreSettings, tools: StoreDependen
     const guard = storage.supports.durable ? await admitStore(settings, tools) : undefined;
     return { storage, guard, stopping };
   } catch (error) {
-    await tools.startupStatusServer.close();
+    await tools.statusServer.close();
     tools.signal?.throwIfAborted();
     throw error;
   }
@@ -54,12 +54,12 @@ export async function prepareStore(settings: StoreSettings, tools: StoreDependen
 
 function createStore(
   settings: StoreSettings,
-  { log, startupStatusServer }: StoreDependencies,
+  { log, statusServer }: StoreDependencies,
   waitsUntil: AbortSignal,
 ): StorageAdapter {
   const onOutage = (reason: string) => {
     log.warn({ reason }, 'waiting for the database');
-    startupStatusServer.show(() => storage.outage && outageText(storage.outage));
+    statusServer.show(() => storage.outage && outageText(storage.outage));
   };
   const storage = openStorage(settings.store, {
     ...settings,

@@ -17,7 +17,7 @@ async function reasonsOfWait(storage: StorageAdapter, free: () => unknown): Prom
   };
   await standBy(storage, {
     log: pino({ enabled: false }),
-    startupStatusServer: { show },
+    statusServer: { show },
     signal: undefined,
   });
   return shown;

@@ -6,7 +6,7 @@ import type { StartupStatusServer } from './startup-status-server.ts';
 /** The means with which a starting node waits, and says why. */
 export interface StartDependencies {
   readonly log: Logger;
-  readonly startupStatusServer: Pick<StartupStatusServer, 'show'>;
+  readonly statusServer: Pick<StartupStatusServer, 'show'>;
   /** Aborts when the start is cancelled. */
   readonly signal: AbortSignal | undefined;
 }
@@ -22,7 +22,7 @@ export function isInUse(error: unknown): error is StorageError {
 /** Waits until no other node uses the store. The log and the REST addresses say why it waits. */
 export async function standBy(
   storage: StorageAdapter,
-  { log, startupStatusServer, signal = new AbortController().signal }: StartDependencies,
+  { log, statusServer, signal = new AbortController().signal }: StartDependencies,
 ): Promise<void> {
   let sentence: string | undefined;
   const onWaiting = (reason: string) => {
@@ -30,7 +30,7 @@ export async function standBy(
     sentence = `This node is a standby: ${reason}`;
     if (sentence !== before) {
       log.info(sentence);
-      startupStatusServer.show(() => sentence);
+      statusServer.show(() => sentence);
     }
   };
 

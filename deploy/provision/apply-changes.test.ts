@@ -156,7 +156,7 @@ test('with a server down, no serving node changes, and the run fails with the re
 
     const error = await errorOf(applyChanges(cluster));
 
-    assert.match(error, /^Failure: cannot use admin@203.0.113.2 \(n2\): No route to host/);
+    assert.match(error, /^ProvisionError: cannot use admin@203.0.113.2 \(n2\): No route to host/);
     assert.match(error, 'n3: update /etc/chasqui/chasqui.env, and restart chasqui');
     assert.equal(laptop.changes, []);
     assert.not.match(laptop.steps.join(), 'firewall');
@@ -197,7 +197,7 @@ test('servers that cannot form one safe cluster are refused before any of them c
 
     for (const [edit, reason] of cases) {
       const error = await errorOf(applyChanges(laptop.cluster(only('n2', edit))));
-      assert.match(error, /^Refusal/);
+      assert.match(error, /^PreflightError/);
       assert.match(error, reason);
     }
     assert.equal(laptop.steps, []);

@@ -63,7 +63,10 @@ test('a CA file from Windows is accepted, and one that OpenSSL would misread is 
 
     for (const joined of [old.trimEnd(), `${old}\uFEFF`]) {
       writeFileSync('certs/ca.pem', `${joined}${read('new/ca.pem')}`);
-      assert.match(await errorOf(applyChanges(cluster)), 'Refusal: certs/ca.pem must be PEM');
+      assert.match(
+        await errorOf(applyChanges(cluster)),
+        'PreflightError: certs/ca.pem must be PEM',
+      );
     }
 
     writeFileSync('certs/ca.pem', `\uFEFF${old}${read('new/ca.pem')}`.replaceAll('\n', '\r\n'));
@@ -136,7 +139,10 @@ test("a certificate of the operator's own CA is refused with the reason why it c
     ] as const) {
       const before = read(`certs/${file}`);
       writeFileSync(`certs/${file}`, text);
-      assert.match(await errorOf(applyChanges(cluster)), `Refusal: certs/node-n2.pem ${reason}`);
+      assert.match(
+        await errorOf(applyChanges(cluster)),
+        `PreflightError: certs/node-n2.pem ${reason}`,
+      );
       writeFileSync(`certs/${file}`, before);
     }
   }));

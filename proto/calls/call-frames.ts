@@ -23,7 +23,7 @@ export const frameKinds = {
   /** `POST /v1/messages` with a JSON body. */
   sendJson: 2,
   /**
-   * A receive from the head's queue or subscription. `AnswerReader` reads a response with
+   * A receive from the head's queue or subscription. `ResponseReader` reads a response with
    * status 200.
    */
   receive: 3,

@@ -29,9 +29,9 @@ test('a busy map has the entries of a Map, in the same order', () => {
 });
 
 test('entries that pass through a busy map do not pile up in the old generation', () => {
-  const module = new URL(`busy-map${extname(import.meta.filename)}`, import.meta.url);
+  const module = new URL(`high-churn-map${extname(import.meta.filename)}`, import.meta.url);
   const program = `
-    const { BusyMap } = await import(${JSON.stringify(module)});
+    const { HighChurnMap } = await import(${JSON.stringify(module)});
     const { getHeapSpaceStatistics } = await import('node:v8');
     const oldBytes = () => getHeapSpaceStatistics().find((one) => one.space_name === 'old_space').space_used_size;
     function growthOf(map) {
@@ -44,12 +44,12 @@ test('entries that pass through a busy map do not pile up in the old generation'
       }
       return oldBytes() - before;
     }
-    console.log(JSON.stringify({ busy: growthOf(new BusyMap()), plain: growthOf(new Map()) }));`;
+    console.log(JSON.stringify({ busy: growthOf(new HighChurnMap()), plain: growthOf(new Map()) }));`;
   const flags = ['--expose-gc', '--input-type=module', '--eval', program];
   const { busy, plain } = JSON.parse(execFileSync(process.execPath, flags, { encoding: 'utf8' }));
   assert.ok(
     busy < plain / 4,
-    `${busy} bytes, and ${plain} with a Map. If a Map keeps none, delete BusyMap.`,
+    `${busy} bytes, and ${plain} with a Map. If a Map keeps none, delete HighChurnMap.`,
   );
 });
 

@@ -41,7 +41,11 @@ export type DispatchAction =
       readonly grants: readonly LeaseGrant[];
     }
   /** Ends a receive whose consumer may ask again when it has reserved `neededBytes`. */
-  | { readonly type: 'sendAway'; readonly waiter: WaitingConsumer; readonly neededBytes: number }
+  | {
+      readonly type: 'sendToReserve';
+      readonly waiter: WaitingConsumer;
+      readonly neededBytes: number;
+    }
   /** Tries to deliver again at this time. */
   | { readonly type: 'pumpAt'; readonly at: number }
   /** Drops or dead-letters messages whose time to live is over. */

@@ -147,7 +147,7 @@ export class ReceiveMemory {
 
   #sendToReserve(waiter: WaitingConsumer, bytes: number, now: number): void {
     this.#waiters.delete(waiter.id);
-    this.#act({ type: 'sendAway', waiter, neededBytes: bytes });
+    this.#act({ type: 'sendToReserve', waiter, neededBytes: bytes });
     // A consumer of this node has no memory now, so the messages go to the others at once.
     if (!waiter.room?.isFixed) {
       return;

@@ -140,7 +140,7 @@ function perform(leader: LeaderContext, dispatcher: GroupDispatcher, action: Dis
     case 'answer':
       respond(leader, dispatcher, action.waiter, action.grants);
       return;
-    case 'sendAway':
+    case 'sendToReserve':
       leader.endReceive(action.waiter, { grants: [], neededBytes: action.neededBytes });
       return;
     case 'pumpAt':

@@ -67,7 +67,7 @@ test('files of the gate share a process unless they start a program', () => {
     );
 
   assert.is(processes('broker/core/').length, 1);
-  assert.equal(processes('dialects/mariadb'), [1, 1]);
+  assert.equal(processes('dialects/mysql/mariadb'), [1, 1]);
 });
 
 test('the daily workflow has a job for each subject', () => {

@@ -9,9 +9,9 @@ const patterns = {
   upgrades: /\/compat\/|old-node/,
   diagnosis: /diagnosis|incident/,
   faults: /\/faults\//,
-  recovery: /\/recovery\/|\/seams\//,
+  recovery: /\/recovery\/|\/failure-matrix\//,
   year: /\/deploy\/year/,
-  backups: /\/deploy\/(?:bad-day|backup-and-restore)/,
+  backups: /\/deploy\/(?:failures|backup-and-restore)/,
   deployment: /three-servers|one-to-three|deploy-cluster|systemd/,
   operations: /\/deploy\/|\/commands\/(?:up|serve)\/|up-cluster|integration\/start/,
   packages: /\/test\/release\/|^examples\/|plugins/,
@@ -22,8 +22,8 @@ const patterns = {
   security: /\/attacks\/|\/auth\/|\/fuzz\/|closed-broker|replace-key|certificates/,
   simulation: /\/simulation\/|\/test\/jobs\//,
   sdk: /^tui\/(?:client|testing)\//,
-  terminal: /^tui\//,
-  load: /\/bench\/|large-answers|long-reads|many-viewers/,
+  terminal: /^(?:tui|docs)\//,
+  load: /\/bench\/|large-responses|long-reads|many-viewers/,
   cluster: /^/,
 };
 

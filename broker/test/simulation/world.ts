@@ -9,7 +9,7 @@ import type { VirtualTime } from './virtual-time.ts';
 
 /** The node died or its response was lost. The request may have taken effect. */
 export class ResponseLost extends Error {
-  override readonly name = 'AnswerLost';
+  override readonly name = 'ResponseLost';
   /** False if the node was down, so the request had no effect. */
   readonly wasReceived: boolean;
 

@@ -60,7 +60,7 @@ test('the screen and the commands build no command line past formatCommand', () 
     const source = readFileSync(file, 'utf8');
     const isOnScreen = file.startsWith('tui/screen');
     const isWrittenByHand = isOnScreen && /['`]chasqui (?:[a-z]|\$\{noun)/.test(source);
-    return isWrittenByHand || /shellLine\(\[\s*'chasqui'/.test(source);
+    return isWrittenByHand || /quoteCommand\(\[\s*'chasqui'/.test(source);
   });
   assert.equal(bypasses, []);
 });

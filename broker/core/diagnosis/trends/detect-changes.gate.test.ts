@@ -15,7 +15,7 @@ import { sendTimes, start } from '../test/simulated-queue.ts';
 
 const minuteMs = 60_000;
 const runs = Number(process.env.RUNS ?? 4);
-const repeat = `To repeat it: SEED=${process.env.SEED ?? 1} npm test -- what-changed`;
+const repeat = `To repeat it: SEED=${process.env.SEED ?? 1} npm test -- detect-changes`;
 const always: Extends = () => true;
 const never: Extends = () => false;
 type Planner = (random: Random) => Planned;

@@ -221,7 +221,7 @@ export function deliveriesJson(deliveries: readonly Delivery[], asText?: AsText)
 }
 
 /**
- * Serialises deliveries as `AnswerReader` reads them: a line of JSON, and then the payloads as
+ * Serialises deliveries as `ResponseReader` reads them: a line of JSON, and then the payloads as
  * they are stored.
  */
 export function packDeliveries(deliveries: readonly Delivery[]): Uint8Array[] {

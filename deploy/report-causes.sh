@@ -1,16 +1,16 @@
 #!/bin/sh
 # Reports each new cause of `chasqui why` once, and again when it reaches a further queue. Also reports a broker that
-# does not answer. Run it every minute, as docs/production.md#without-prometheus shows.
+# does not respond. Run it every minute, as docs/production.md#without-prometheus shows.
 # Usage: report-causes.sh [COMMAND ...]. The command gets each report on stdin. Without one, reports go to stdout.
 set -eu
 [ $# -gt 0 ] || set -- cat
-# This folder has one file for each reported cause and queue. To watch several brokers, give each its own XDG_STATE_HOME.
+# This directory has one file for each reported cause and queue. To watch several brokers, give each its own XDG_STATE_HOME.
 reported=${XDG_STATE_HOME:-$HOME/.local/state}/chasqui-reported-causes
 mkdir -p "$reported"
 
 # In a pipe, the command prints each cause as a line of JSON, and an error as text.
-if ! answer=$(chasqui why --count 500 2>&1); then
-  [ -e "$reported/no-answer" ] || printf 'Cannot ask the broker.\n%s\n' "$answer" | "$@"
+if ! output=$(chasqui why --count 500 2>&1); then
+  [ -e "$reported/no-answer" ] || printf 'Cannot ask the broker.\n%s\n' "$output" | "$@"
   touch "$reported/no-answer"
   exit 0
 fi
@@ -30,7 +30,7 @@ troubles_of() {
     awk -F '"' -v id="$1" '{ print id "." $4 "." $8 }'
 }
 
-for id in $(printf '%s\n' "$answer" | grep -E "$in_trouble" | grep -vF "$may_be_normal" | cut -d '"' -f 4); do
+for id in $(printf '%s\n' "$output" | grep -E "$in_trouble" | grep -vF "$may_be_normal" | cut -d '"' -f 4); do
   troubles=$(troubles_of "$id")
   for trouble in $troubles; do
     [ ! -e "$reported/$trouble" ] || continue

@@ -62,15 +62,15 @@ function generate(name, ...options) {
  * program.
  */
 function generateSql() {
-  const folder = 'storage-adapters/statements';
+  const directory = 'storage-adapters/statements';
   const output = 'storage-adapters/generated/sql.ts';
   const inputs = [
-    ...readdirSync(folder).map((name) => `${folder}/${name}`),
+    ...readdirSync(directory).map((name) => `${directory}/${name}`),
     'storage-adapters/queries/query.ts',
   ];
   unlessCurrent(output, inputs, [], () => {
     const outfile = 'storage-adapters/generated/write-sql.cjs';
-    const entryPoints = [`${folder}/write-sql.ts`];
+    const entryPoints = [`${directory}/write-sql.ts`];
     require('esbuild').buildSync({
       entryPoints,
       outfile,
@@ -87,8 +87,8 @@ function generateSql() {
 function bundle() {
   /** @param {string} file */
   const changedAt = (file) => statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? 0;
-  const compiled = ['broker', 'migrations', 'proto', 'storage-adapters', 'tui'].flatMap((room) =>
-    readdirSync(`dist/${room}`, { recursive: true }).map((file) => `dist/${room}/${file}`),
+  const compiled = ['broker', 'migrations', 'proto', 'storage-adapters', 'tui'].flatMap((layer) =>
+    readdirSync(`dist/${layer}`, { recursive: true }).map((file) => `dist/${layer}/${file}`),
   );
   const program = compiled.filter(
     (file) => file.endsWith('.js') && !/\.test\.|\/test\//.test(file),
@@ -129,16 +129,16 @@ function copyScalar() {
  * a user's project.
  */
 function linkClient() {
-  const folder = 'node_modules/chasqui-client';
-  if (existsSync(`${folder}/package.json`)) {
+  const directory = 'node_modules/chasqui-client';
+  if (existsSync(`${directory}/package.json`)) {
     return;
   }
-  rmSync(folder, { recursive: true, force: true });
-  mkdirSync(folder);
-  symlinkSync('../../dist', `${folder}/esm`);
+  rmSync(directory, { recursive: true, force: true });
+  mkdirSync(directory);
+  symlinkSync('../../dist', `${directory}/esm`);
   const exports = { '.': './esm/tui/client/client.js', './browser': './esm/tui/client/browser.js' };
   writeFileSync(
-    `${folder}/package.json`,
+    `${directory}/package.json`,
     JSON.stringify({ name: 'chasqui-client', type: 'module', exports }),
   );
 }

@@ -5,12 +5,12 @@ const { SourceMap } = require('node:module');
 const { dirname, relative, resolve, sep } = require('node:path');
 const { build } = require('esbuild');
 
-const folder = resolve('dist/bundle');
+const directory = resolve('dist/bundle');
 /**
- * The folder of all files but the plugins' entry. From here, broker/plugins/load-plugins.ts finds
- * `../plugin.js`.
+ * The directory of all files but the plugins' entry. From here, broker/plugins/load-plugins.ts
+ * finds `../plugin.js`.
  */
-const programFolder = resolve(folder, 'program');
+const programDirectory = resolve(directory, 'program');
 
 /**
  * Libraries that stay in node_modules: they are native, read files beside them, or are loaded only
@@ -37,10 +37,10 @@ const ownPaths = {
   name: 'own-paths',
   setup({ onLoad }) {
     onLoad({ filter: /\.js$/ }, ({ path }) => {
-      if (!path.startsWith(dirname(folder) + sep)) {
+      if (!path.startsWith(dirname(directory) + sep)) {
         return undefined;
       }
-      const url = `new URL(${JSON.stringify(relative(programFolder, path))}, import.meta.url)`;
+      const url = `new URL(${JSON.stringify(relative(programDirectory, path))}, import.meta.url)`;
       const filename = `require('node:url').fileURLToPath(${url})`;
       /** @type {Record<string, string>} */
       const values = {
@@ -150,7 +150,7 @@ async function bundle() {
       'program/node': 'dist/broker/main.js',
     },
     chunkNames: 'program/[name]-[hash]',
-    outdir: folder,
+    outdir: directory,
     write: false,
     bundle: true,
     splitting: true,
@@ -170,28 +170,28 @@ async function bundle() {
     logLevel: 'warning',
   });
   const texts = new Map(outputFiles.map(({ path, text }) => [path, text]));
-  // The files go to another folder first, so that an interrupted build leaves no half of a bundle.
-  const draft = `${folder}.new`;
+  // The files go to another directory first, so that an interrupted build leaves no partial bundle.
+  const draft = `${directory}.new`;
   rmSync(draft, { recursive: true, force: true });
   mkdirSync(resolve(draft, 'program'), { recursive: true });
   // Node reads the nearest package.json at each import, and the project's own is long.
   writeFileSync(resolve(draft, 'package.json'), '{ "type": "module" }\n');
   /** @param {string} chunk */
-  const textOf = (chunk) => String(texts.get(resolve(programFolder, chunk)));
+  const textOf = (chunk) => String(texts.get(resolve(programDirectory, chunk)));
   for (const [path, bundled] of texts) {
     if (path.endsWith('.map')) {
       continue;
     }
     const text = withLazyBuiltins(withoutRepeatedImports(bundled, textOf));
-    const file = resolve(draft, relative(folder, path));
+    const file = resolve(draft, relative(directory, path));
     writeFileSync(file, text);
     writeFileSync(
       `${file}.lines`,
       JSON.stringify(lineTable(text, JSON.parse(String(texts.get(`${path}.map`))))),
     );
   }
-  rmSync(folder, { recursive: true, force: true });
-  renameSync(draft, folder);
+  rmSync(directory, { recursive: true, force: true });
+  renameSync(draft, directory);
 }
 
 bundle().catch((error) => {

@@ -1,6 +1,6 @@
 // Downloads Node from the npm registry: for `npm start`, for a release, and for an installed
-// package on an old Node. The package runs this file as a program, with the folder for Node as its
-// argument.
+// package on an old Node. The package runs this file as a program, with the directory for Node as
+// its argument.
 const { execFile, spawnSync } = require('node:child_process');
 const { createHash } = require('node:crypto');
 const { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } = require('node:fs');
@@ -10,21 +10,21 @@ const { exitUnlessSupported, nodePackages, nodeVersion, thisMachine } = require(
 const { runNpm, withRetry } = require('./run-npm.cjs');
 
 /**
- * Downloads Node for a platform such as `linux-x64` into `folder`, as bin/node and LICENSE.
- * @param {string} folder
+ * Downloads Node for a platform such as `linux-x64` into `directory`, as bin/node and LICENSE.
+ * @param {string} directory
  * @param {string} platform
  * @param {AbortSignal} [signal]
  * @param {string[]} [npm] The command of npm, if this script does not run under npm.
  */
-async function downloadNode(folder, platform, signal, npm) {
+async function downloadNode(directory, platform, signal, npm) {
   if (!nodePackages[platform]) {
     throw new Error(`there is no download of Node for ${platform}`);
   }
   const { name, integrity } = nodePackages[platform];
-  const tarball = join(folder, `${name}-${nodeVersion}.tgz`);
-  mkdirSync(folder, { recursive: true });
+  const tarball = join(directory, `${name}-${nodeVersion}.tgz`);
+  mkdirSync(directory, { recursive: true });
   await withRetry(() =>
-    runNpm(['pack', `${name}@${nodeVersion}`, '--pack-destination', folder], { signal, npm }),
+    runNpm(['pack', `${name}@${nodeVersion}`, '--pack-destination', directory], { signal, npm }),
   );
   if (
     `sha512-${createHash('sha512').update(readFileSync(tarball)).digest('base64')}` !== integrity
@@ -37,7 +37,7 @@ async function downloadNode(folder, platform, signal, npm) {
   const files = ['package/bin/node', 'package/LICENSE'];
   await promisify(execFile)(
     'tar',
-    ['-xzf', tarball, '-C', folder, '--strip-components=1', ...files],
+    ['-xzf', tarball, '-C', directory, '--strip-components=1', ...files],
     { signal },
   );
   rmSync(tarball);
@@ -59,31 +59,31 @@ function checkLibatomic(node) {
 }
 
 /**
- * Downloads into another folder first, so that `folder` is never half filled. Commands may start at
- * once.
- * @param {string} folder
+ * Downloads into another directory first, so that `directory` is never half filled. Commands
+ * may start at once.
+ * @param {string} directory
  */
-async function downloadForPackage(folder) {
+async function downloadForPackage(directory) {
   const machine = thisMachine();
   exitUnlessSupported(machine);
   const problem = `Node ${machine.node} ${machine.hasSmallIcu ? 'has only a small ICU' : 'is too old'}.`;
-  console.error(`chasqui: ${problem} Downloading Node ${nodeVersion} into ${folder} (once) …`);
+  console.error(`chasqui: ${problem} Downloading Node ${nodeVersion} into ${directory} (once) …`);
   const stop = new AbortController();
   for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
     process.on(name, () => stop.abort());
   }
-  mkdirSync(dirname(folder), { recursive: true });
-  const draft = mkdtempSync(`${folder}.part-`);
+  mkdirSync(dirname(directory), { recursive: true });
+  const draft = mkdtempSync(`${directory}.part-`);
   process.once('exit', () => rmSync(draft, { recursive: true, force: true }));
   // All projects share this Node, so the .npmrc of the current project must not choose where it
   // comes from.
-  process.chdir(dirname(folder));
+  process.chdir(dirname(directory));
   await downloadNode(draft, machine.platform, stop.signal, ['npm']);
   checkLibatomic(join(draft, 'bin/node'));
-  if (existsSync(join(folder, 'bin/node'))) {
+  if (existsSync(join(directory, 'bin/node'))) {
     return;
   }
-  renameSync(draft, folder);
+  renameSync(draft, directory);
 }
 
 if (require.main === module) {

@@ -56,7 +56,7 @@ async function installEverything() {
 }
 
 /**
- * Installs into another folder first, so that an interrupted run leaves no half-filled
+ * Installs into another directory first, so that an interrupted run leaves no half-filled
  * node_modules.
  */
 async function installRuntime() {

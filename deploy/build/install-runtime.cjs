@@ -1,6 +1,6 @@
 // Installs only the files that a running broker needs: for `npm start`, and for the archives of
-// `npm run release`. npm installs them into a folder of this script's own, from a reduced copy of
-// the lock file. On its own, npm would download 100 MB instead of 40, and leave 190 MB instead
+// `npm run release`. npm installs them into a directory of this script's own, from a reduced copy
+// of the lock file. On its own, npm would download 100 MB instead of 40, and leave 190 MB instead
 // of 105.
 const { execFileSync } = require('node:child_process');
 const {
@@ -58,7 +58,7 @@ const hasLicence = (file) =>
   page.test(file) &&
   (licenceName.test(basename(file)) || licenceText.test(readFileSync(file, 'utf8')));
 
-/** Files and folders in node_modules that no running program reads. */
+/** Files and directories in node_modules that no running program reads. */
 const unused = [
   /\.(?:map|[cm]?ts|flow)$/,
   page,
@@ -143,10 +143,10 @@ function withAddresses(packages) {
   return Object.fromEntries(entries);
 }
 
-/** @type {(folder: string, isUnused: (path: string, file: string) => boolean, prefix?: string) => void} */
-function removeFiles(folder, isUnused, prefix = '') {
-  for (const entry of readdirSync(folder, { withFileTypes: true })) {
-    const file = join(folder, entry.name);
+/** @type {(directory: string, isUnused: (path: string, file: string) => boolean, prefix?: string) => void} */
+function removeFiles(directory, isUnused, prefix = '') {
+  for (const entry of readdirSync(directory, { withFileTypes: true })) {
+    const file = join(directory, entry.name);
     const path = prefix + entry.name;
     if (isUnused(path, file)) {
       rmSync(file, { recursive: true });
@@ -157,52 +157,54 @@ function removeFiles(folder, isUnused, prefix = '') {
 }
 
 /**
- * Installs the runtime dependencies into `folder`/node_modules, in their locked versions and
+ * Installs the runtime dependencies into `directory`/node_modules, in their locked versions and
  * without unused files. `tools` are further packages for the build. `onProgress` gets the number of
  * unpacked packages, and their total.
- * @param {string} folder
+ * @param {string} directory
  * @param {{ tools?: string[], signal?: AbortSignal, onProgress?: (done: number, total: number) => void }} options
  */
-async function installPackages(folder, { tools = [], signal, onProgress } = {}) {
+async function installPackages(directory, { tools = [], signal, onProgress } = {}) {
   const packages = reduceLock(tools);
   const paths = Object.keys(packages).filter((path) => path !== '' && !packages[path]?.optional);
   const countUnpacked = () =>
-    paths.filter((path) => existsSync(join(folder, path, 'package.json'))).length;
-  mkdirSync(folder, { recursive: true });
-  writeFileSync(join(folder, 'package.json'), JSON.stringify(packages['']));
+    paths.filter((path) => existsSync(join(directory, path, 'package.json'))).length;
+  mkdirSync(directory, { recursive: true });
+  writeFileSync(join(directory, 'package.json'), JSON.stringify(packages['']));
   const timer = setInterval(() => onProgress?.(countUnpacked(), paths.length), 250);
   await withRetry(async ({ isRetry }) => {
     const lock = { lockfileVersion: 3, packages: isRetry ? packages : withAddresses(packages) };
-    writeFileSync(join(folder, 'package-lock.json'), JSON.stringify(lock));
-    await runNpm(['ci', '--prefix', folder, '--ignore-scripts', '--include=optional'], { signal });
+    writeFileSync(join(directory, 'package-lock.json'), JSON.stringify(lock));
+    await runNpm(['ci', '--prefix', directory, '--ignore-scripts', '--include=optional'], {
+      signal,
+    });
   }).finally(() => clearInterval(timer));
   /** @param {string} path */
   const isKept = (path) => tools.length > 0 && sdkTypes.test(path);
   removeFiles(
-    join(folder, 'node_modules'),
+    join(directory, 'node_modules'),
     (path, file) =>
       unused.some((pattern) => pattern.test(path)) && !isKept(path) && !hasLicence(file),
   );
-  rmSync(join(folder, 'node_modules/.package-lock.json'));
+  rmSync(join(directory, 'node_modules/.package-lock.json'));
 }
 
 /**
  * Removes SQLite's binaries for all platforms but one, such as `linux-x64`.
- * @type {(folder: string, platform: string) => void}
+ * @type {(directory: string, platform: string) => void}
  */
-function keepOnlyPlatform(folder, platform) {
+function keepOnlyPlatform(directory, platform) {
   removeFiles(
-    join(folder, 'node_modules/better-sqlite3/prebuilds'),
+    join(directory, 'node_modules/better-sqlite3/prebuilds'),
     (file) => file !== `${platform}.node`,
   );
 }
 
 /**
- * Links `folder`/node_modules/.bin/node, where npm's scripts and the launcher look for Node.
- * @param {string} folder
+ * Links `directory`/node_modules/.bin/node, where npm's scripts and the launcher look for Node.
+ * @param {string} directory
  */
-function linkNode(folder) {
-  const link = join(folder, 'node_modules/.bin/node');
+function linkNode(directory) {
+  const link = join(directory, 'node_modules/.bin/node');
   rmSync(link, { force: true });
   symlinkSync('../node/bin/node', link);
 }

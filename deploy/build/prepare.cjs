@@ -6,21 +6,21 @@ const { basename, join } = require('node:path');
 
 /**
  * Repairs `npm install -g GIT-URL` (https://github.com/npm/cli/issues/6984). npm clones into a
- * temporary folder and runs `npm install` there, which inherits `-g`. That command installs no
- * dependencies. It replaces the package's folder by a link to the clone, and npm deletes the clone
- * soon after.
+ * temporary directory and runs `npm install` there, which inherits `-g`. That command installs no
+ * dependencies. It replaces the package's directory by a link to the clone, and npm deletes the
+ * clone soon after.
  *
  * The repair needs `bundleDependencies` in package.json. Without it, npm unpacks libraries into the
- * package's folder while that folder is being replaced, and they are lost.
+ * package's directory while that directory is being replaced, and they are lost.
  */
 function repairGlobalInstall() {
-  const folder = join(process.env.npm_config_global_prefix ?? '', 'lib/node_modules/chasqui');
+  const directory = join(process.env.npm_config_global_prefix ?? '', 'lib/node_modules/chasqui');
   const isTemporaryClone = basename(process.cwd()).startsWith('git-clone');
-  if (!isTemporaryClone || !existsSync(folder) || realpathSync(folder) !== process.cwd()) {
+  if (!isTemporaryClone || !existsSync(directory) || realpathSync(directory) !== process.cwd()) {
     return;
   }
-  unlinkSync(folder);
-  mkdirSync(folder);
+  unlinkSync(directory);
+  mkdirSync(directory);
   const { npm_config_global, npm_config_location, ...env } = process.env;
   const { status } = spawnSync(process.execPath, ['deploy/build/install-once.cjs', '--runtime'], {
     stdio: 'inherit',

@@ -1,4 +1,4 @@
-// Runs npm. Like all of this folder, it is CommonJS for Node 20: it runs before anything is
+// Runs npm. Like all of this directory, it is CommonJS for Node 20: it runs before anything is
 // installed or compiled.
 const { spawn } = require('node:child_process');
 

@@ -20,7 +20,7 @@ run_apt() (
   done
 )
 
-# Installs a file, and notes that its service needs a restart: put_file PATH MODE BASE64 SERVICE
+# Installs a file, and records that its service needs a restart: put_file PATH MODE BASE64 SERVICE
 put_file() {
   printf %s "$3" | base64 -d | replace_file "$1" "$2" "$4"
 }
@@ -38,7 +38,7 @@ replace_file() {
   sync "$(dirname "$1")"
 }
 
-# Installs the node's settings. With `recorded`, it notes that they are the script's own: put_settings BASE64 [recorded]
+# Installs the node's settings. With `recorded`, it records that they are the script's own: put_settings BASE64 [recorded]
 put_settings() {
   printf %s "$1" | base64 -d | with_password | replace_file $etc/chasqui.env 600 chasqui
 
@@ -108,7 +108,7 @@ enable_node() {
   quietly systemctl enable /opt/chasqui/deploy/chasqui.service
 }
 
-# Notes that this server's data is that of a single node, although its settings may already name ZooKeeper.
+# Records that this server's data is that of a single node, although its settings may already name ZooKeeper.
 mark_first_node() {
   touch $etc/first-node
 }

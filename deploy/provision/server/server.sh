@@ -23,14 +23,14 @@ answer() {
   if "$@" > /dev/null 2>&1; then echo yes; else echo no; fi
 }
 
-# Copies the input, with the password of this server's MariaDB in place of its mark.
+# Copies the input, with the password of this server's MariaDB in place of its placeholder.
 with_password() {
   awk -v file=$etc/mariadb.password '
     BEGIN { getline password < file }
     { gsub(/[{]mariadb[.]password[}]/, password); print }'
 }
 
-# Prints the file $1, with a mark in place of the password of this server's MariaDB.
+# Prints the file $1, with a placeholder in place of the password of this server's MariaDB.
 without_password() {
   awk -v file=$etc/mariadb.password '
     BEGIN { getline password < file }

@@ -11,7 +11,7 @@ store_info() {
 }
 
 # Fails unless no restore has changed the store, and none still runs: require_unchanged_store BASE64 WORK-DIRECTORY
-# A restore marks the store before its first change, and deletes store.json before it removes that mark.
+# A restore marks the store before its first change, and deletes store.json before it removes that marker.
 require_unchanged_store() {
   [ ! -e "$2" ] || fail 'the restore may still run'
   is_running chasqui || store_info "$1" > /dev/null

@@ -91,7 +91,7 @@ test('no two headings of a page have the same anchor', () => {
 
 test("the program's messages link to a section, not to a whole page", () => {
   const program = sources.filter(
-    (file) => /\.(tsx?|cjs)$/.test(file) && !/\btest\b|^tui\/reference\//.test(file),
+    (file) => /\.(tsx?|cjs)$/.test(file) && !/\btest\b|^docs\/tools\/reference\//.test(file),
   );
   const withoutComments = (file: string): string =>
     read(file).replace(/^\s*(\/\/|\/\*|\*).*/gm, '');

@@ -63,7 +63,7 @@ async function start(cwd: string, env: NodeJS.ProcessEnv) {
   return { url, child, ended, says, call, [Symbol.dispose]: kill };
 }
 
-test('the NestJS application reports on its jobs, loses none in a stop during a request, and gets through a bad day', () =>
+test('the NestJS application reports on its jobs, loses none in a stop during a request, and survives failures', () =>
   withTemporaryDirectory(async (directory) => {
     await build(directory);
     await withNode(async (node) => {

@@ -11,7 +11,7 @@ interface EventKind {
 /**
  * Every event that a node reports to its operators: in its log, at `GET /v1/cluster/events` and by
  * `chasqui cluster events`. Codes and names of facts are the contract; texts may be improved. To
- * report one, call `EventLog.note` with its code and facts.
+ * report one, call `EventLog.record` with its code and facts.
  */
 export const eventTable = {
   coordinator_away: {

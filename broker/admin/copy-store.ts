@@ -111,10 +111,10 @@ export async function copyPartition(
     }
   }
   if (checkpoint !== undefined) {
-    const fold = restorePartitionState(partition, checkpoint);
+    const partitionState = restorePartitionState(partition, checkpoint);
     const blocks: IndexBlock[] = [];
-    if (fold) {
-      for await (const some of storedBlocks(source, partition, fold, checkpoint.offset)) {
+    if (partitionState) {
+      for await (const some of storedBlocks(source, partition, partitionState, checkpoint.offset)) {
         blocks.push(...some);
       }
     }

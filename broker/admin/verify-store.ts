@@ -113,11 +113,11 @@ async function replay(
   };
   const newest = logAt(partition, await storage.loadCheckpoint(partition, 'newest'));
   const previous = logAt(partition, await storage.loadCheckpoint(partition, 'previous'));
-  const { state: fold, highWatermark: offset } = newest;
+  const { state: partitionState, highWatermark: offset } = newest;
   let replayed = 0;
   if (previous.highWatermark >= floor) {
     replayed = await replayUntil(previous, offset);
-    if (previous.state.hash() !== fold.hash()) {
+    if (previous.state.hash() !== partitionState.hash()) {
       throw new StorageError(
         'corrupt',
         `The checkpoint of partition ${partition} at ${offset} does not match its log.`,
@@ -125,8 +125,8 @@ async function replay(
     }
   }
   // Reading an index block verifies its checksum.
-  if (fold instanceof DataPartitionState) {
-    for await (const _ of storedBlocks(storage, partition, fold, offset)) {
+  if (partitionState instanceof DataPartitionState) {
+    for await (const _ of storedBlocks(storage, partition, partitionState, offset)) {
       signal.throwIfAborted();
     }
   }

@@ -60,7 +60,7 @@ export type RegistrationOutcome =
    * replicas.
    */
   | { readonly type: 'foreignStore'; readonly node: string }
-  /** Registration was refused without any change: the cluster has no room for a new node. */
+  /** Registration was refused without any change: the cluster has reached its limit of nodes. */
   | { readonly type: 'full' };
 
 /**
@@ -91,7 +91,7 @@ export type CoordinatorEvent =
    * any more.
    */
   | { readonly type: 'distrusted' }
-  /** The cluster's settings. Sent after its copies were raised, and at other times too. */
+  /** The cluster's settings. Sent after its replication factor rose, and at other times too. */
   | { readonly type: 'cluster'; readonly cluster: ClusterRecord }
   /** A recovery was requested, carried out or cancelled. */
   | { readonly type: 'recovery' }

@@ -13,7 +13,7 @@ const large: PeerCall = {
   type: 'appendToCatalog',
   entry: { sessionRemoved: { id: 'x'.repeat(6_000_000) } },
 };
-const patientSettings = { heartbeatMs: 60_000, connectMs: 60_000, lateAnswerMs: 60_000 };
+const patientSettings = { heartbeatMs: 60_000, connectMs: 60_000, lateResponseMs: 60_000 };
 
 const until = (what: string, isSo: () => boolean) => waitUntil(what, isSo, { everyMs: 5 });
 
@@ -169,7 +169,7 @@ test('a broken connection aborts its calls, and the next one has a stream again'
     await until('a was asked', () => signals.length === 1);
 
     a.proxy.resetAll();
-    assert.is((await failure).wasHeard, true);
+    assert.is((await failure).mayHaveArrived, true);
     await until('a knows', () => signals[0]!.aborted);
 
     a.handleCall = async () => 0;

@@ -272,7 +272,7 @@ test('a cancelled call ends even if no response comes', () =>
       controller.abort();
       assert.ok(((await waiting) as PeerUnreachable).mayHaveArrived);
     },
-    () => ({ settings: { lateAnswerMs: 50 } }),
+    () => ({ settings: { lateResponseMs: 50 } }),
   ));
 
 test('too many open calls are refused, by the caller or by the peer', () =>
@@ -374,7 +374,7 @@ test('a snapshot arrives although its pings get responses too late for a call', 
       }
       assert.equal(received, ['rows', 'rows']);
     },
-    (name) => ({ settings: name === 'b' ? { keepaliveMs: 5, keepaliveAnswerMs: 1 } : {} }),
+    (name) => ({ settings: name === 'b' ? { keepaliveMs: 5, keepaliveResponseMs: 1 } : {} }),
   ));
 
 test('a snapshot fails when no data arrives', () =>

@@ -47,7 +47,7 @@ test('a killed peer is noticed at once, and its open calls may have been receive
     assert.ok((failure as PeerUnreachable).mayHaveArrived);
     const later = await a.network.call('b', { type: 'catalogEnd' }).catch((error) => error);
     assert.instance(later, PeerUnreachable);
-    assert.not(later.wasHeard);
+    assert.not(later.mayHaveArrived);
   }));
 
 test('a process that is stopped and goes on is still there when heartbeats are not missed', () =>

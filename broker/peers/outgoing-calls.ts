@@ -352,7 +352,7 @@ export class OutgoingCalls {
     // Cancelling at once would lose the messages that the peer has leased meanwhile.
     const withdraw = () => {
       call.withdraw();
-      stopTimer = after(settings.lateAnswerMs, call.cancel);
+      stopTimer = after(settings.lateResponseMs, call.cancel);
     };
 
     if (signal?.aborted) {

@@ -59,20 +59,20 @@ export function asBuffer(bytes: Uint8Array): Buffer {
 export const windowBytes = 4 * 1024 * 1024;
 
 function commonOptions(settings: PeerSettings): ChannelOptions {
-  const { callBytesMax, keepaliveMs, keepaliveAnswerMs } = settings;
+  const { callBytesMax, keepaliveMs, keepaliveResponseMs } = settings;
   return {
     'grpc.max_send_message_length': callBytesMax,
     'grpc.max_receive_message_length': callBytesMax,
     // Keepalive is for call and snapshot connections. The stream has faster heartbeats of its own.
     'grpc.keepalive_time_ms': keepaliveMs,
-    'grpc.keepalive_timeout_ms': keepaliveAnswerMs,
+    'grpc.keepalive_timeout_ms': keepaliveResponseMs,
     'grpc.enable_channelz': 0,
   };
 }
 
 /** The settings of a connection that may carry a snapshot. */
 export function snapshotSettings(settings: PeerSettings): PeerSettings {
-  return { ...settings, keepaliveAnswerMs: settings.snapshotKeepaliveAnswerMs };
+  return { ...settings, keepaliveResponseMs: settings.snapshotKeepaliveResponseMs };
 }
 
 export function serverOptions(settings: PeerSettings): ChannelOptions {

@@ -14,12 +14,12 @@ export const peerSettings = {
   /** The time between two of gRPC's keepalive pings. */
   keepaliveMs: 10_000,
   /** A caller closes its connection if such a ping gets no response within this time. */
-  keepaliveAnswerMs: 5_000,
+  keepaliveResponseMs: 5_000,
   /**
    * The same for a connection that may carry a snapshot, and so for all that a node accepts. On a
    * slow link, a ping waits behind the buffered data.
    */
-  snapshotKeepaliveAnswerMs: 60_000,
+  snapshotKeepaliveResponseMs: 60_000,
   /** Timeout for connecting to another node, and for the handshake of a replication stream. */
   connectMs: 1_500,
   /**
@@ -84,7 +84,7 @@ export const peerSettings = {
    */
   receiveMarginMs: 10_000,
   /** How long a cancelled call to another node still accepts its response. */
-  lateAnswerMs: 2_000,
+  lateResponseMs: 2_000,
   /** How long a stopping node still sends finished responses, and its peers still wait for them. */
   partingMs: 500,
   /** Limit of open calls to one peer, and of open calls from it. */
@@ -114,7 +114,7 @@ export function withLongerPeerTimers(settings: PeerSettings, factor: number): Pe
     ...settings,
     missedHeartbeatsMax: factor * settings.missedHeartbeatsMax,
     missedProbesMax: factor * settings.missedProbesMax,
-    keepaliveAnswerMs: factor * settings.keepaliveAnswerMs,
+    keepaliveResponseMs: factor * settings.keepaliveResponseMs,
     slowConfirmationMs: factor * settings.slowConfirmationMs,
     connectMs: factor * settings.connectMs,
     introductionMs: factor * settings.introductionMs,

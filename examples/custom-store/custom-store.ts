@@ -1,6 +1,6 @@
 /**
  * A custom store for Linux and macOS. It appends each change to a file before confirming it, and
- * replays the file at the start. Give the node its own data folder, because a folder belongs to one
+ * replays the file at the start. Give the node its own data directory, because that belongs to one
  * store:
  *
  *     npm start -- --plugin examples/custom-store/custom-store.ts --data ~/log-node --store log:$HOME/log-node/log
@@ -216,7 +216,7 @@ function frame(entry: Entry): Buffer {
 
 type Lock = { close(): unknown };
 
-/** Locks the folder. The system frees the lock when the process ends, even after a crash. */
+/** Locks the directory. The system frees the lock when the process ends, even after a crash. */
 function lock(folder: string): Promise<Lock> {
   return new Promise((taken, refused) => {
     const refuse = () =>

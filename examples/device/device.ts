@@ -85,7 +85,7 @@ async function publishReadings(socket: Socket): Promise<void> {
 }
 
 /**
- * Sends a packet, and returns the node's answer. A packet is its type, its length in groups of 7
+ * Sends a packet, and returns the node's response. A packet is its type, its length in groups of 7
  * bits, and its body.
  */
 function ask(socket: Socket, type: number, body: readonly number[]): Promise<Packet> {

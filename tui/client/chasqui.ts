@@ -314,18 +314,18 @@ export class Chasqui implements AsyncDisposable {
    * `--coordinator`, and why.
    */
   async waitingNodes(options: CallOptions = {}): Promise<{ url: string; reason: string }[]> {
-    const isAnswer = (body: unknown) => Object(body).waiting === true;
+    const isResponse = (body: unknown) => Object(body).waiting === true;
     const call = {
       ...options,
       method: 'GET',
       path: clusterPaths.readyz,
       repeatable: false,
-      isAnswer,
+      isResponse,
     } as const;
     // A waiting node cannot show its broker yet, so it gets no token.
     const responses = (await this.#transport.askEach(call, undefined)) as Map<string, api.Health>;
     return [...responses].flatMap(([url, health]) =>
-      isAnswer(health) ? [{ url, reason: String(health.reason) }] : [],
+      isResponse(health) ? [{ url, reason: String(health.reason) }] : [],
     );
   }
 
@@ -461,7 +461,7 @@ export class Chasqui implements AsyncDisposable {
       method: 'GET',
       path: clusterPaths.readyz,
       repeatable: true,
-      isAnswer: isHealth,
+      isResponse: isHealth,
     } as const;
     return (await this.#transport.call(call)).body as api.Health;
   }

@@ -374,7 +374,7 @@ export class DataPartitionState implements StateMachine {
     const state = GroupFoldState.decode(header);
     assert(
       state.foldVersion === stateVersion,
-      `a checkpoint of fold version ${state.foldVersion}, not ${stateVersion}`,
+      `a checkpoint of state version ${state.foldVersion}, not ${stateVersion}`,
     );
 
     this.catalogApplied = state.catalogApplied;

@@ -124,7 +124,7 @@ export interface AcceptedOutcome {
 export type PublishOutcome = AcceptedOutcome | RefusedOutcome;
 export type SettleOutcome =
   | { readonly outcome: 'acked' | 'dead' | 'released' }
-  /** The message was requeued. `delayMs` is the pause before redelivery that the node chose. */
+  /** The message was requeued. `delayMs` is the retry delay that the node chose. */
   | ({ readonly outcome: 'returned'; readonly delayMs?: number } & HoldResult)
   | { readonly outcome: 'extended'; readonly leaseUntil: number }
   /** `cancelled` and `acked` say whether a lease is stale because of a deletion, or of an ack. */
@@ -418,7 +418,7 @@ export type ReplyValue =
     }
   /**
    * The leased messages. If `neededBytes` is set there are none, because the consumer must reserve
-   * that room first.
+   * that memory first.
    */
   | {
       readonly type: 'received';

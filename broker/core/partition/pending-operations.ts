@@ -34,7 +34,7 @@ export class PendingOperations {
 
   /**
    * Calls `committed` when the log entry at `offset` commits, or `aborted` on a rollback or
-   * step-down, in order of registration. With `answer`, a step-down keeps that client reply open
+   * step-down, in order of registration. With `response`, a step-down keeps that client reply open
    * instead of aborting.
    */
   add(

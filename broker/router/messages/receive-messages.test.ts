@@ -36,7 +36,7 @@ function portTo(
   return port as never;
 }
 
-/** A fake partition that responds only when the test calls `answer`. */
+/** A fake partition that responds only when the test calls `respond`. */
 function silentPort(partition: number, isReady: boolean) {
   const { promise, resolve } = Promise.withResolvers<ReplyValue>();
   const respond = () =>

@@ -53,21 +53,21 @@ export type ClientsQuery =
       readonly user: string | undefined;
       readonly receives?: string | undefined;
     }
-  /** An older node takes this for `facts`, and so answers nothing. */
+  /** An older node takes this for `facts`, and so returns nothing. */
   | {
       readonly what: 'deliveries';
       readonly user: string | undefined;
       readonly names: [];
       readonly span: TrafficSpan;
     }
-  /** Asks for the symptoms of clients. An older node answers nothing here too. */
+  /** Asks for the symptoms of clients. An older node returns nothing here too. */
   | {
       readonly what: 'symptoms';
       readonly user: string | undefined;
       readonly client: string | undefined;
       readonly names: [];
     }
-  /** Asks for the refused programs of one queue or subscription. An older node answers nothing. */
+  /** Asks for the refused programs of one queue or subscription. An older node returns nothing. */
   | {
       readonly what: 'refusals';
       readonly user: string | undefined;
@@ -89,10 +89,10 @@ export type PeerCall =
     }
   /** Forwards a read-only query to a partition's leader. */
   | { readonly type: 'query'; readonly partition: number; readonly query: PartitionQuery }
-  /** Asks the leader of the catalog to append an entry. The answer is its offset. */
+  /** Asks the leader of the catalog to append an entry. The result is its offset. */
   | { readonly type: 'appendToCatalog'; readonly entry: IEntry }
   /**
-   * Asks the catalog's leader to append encoded entries about MQTT sessions. The answer is the last
+   * Asks the catalog's leader to append encoded entries about MQTT sessions. The result is the last
    * offset.
    */
   | { readonly type: 'appendClientEntries'; readonly entries: readonly Uint8Array[] }
@@ -105,7 +105,7 @@ export type PeerCall =
   /** Asks the leader of the catalog for its commit position, confirmed after the call arrived. */
   | { readonly type: 'catalogEnd' }
   /**
-   * Tells a leader that the caller is about to delete its retired replica. The answer is the version
+   * Tells a leader that the caller is about to delete its retired replica. The result is the version
    * of the partition's record, confirmed after the call arrived.
    */
   | ({ readonly type: 'releaseReplica'; readonly partition: number } & CommittedLog)
@@ -120,14 +120,14 @@ export type PeerCall =
   /** Sends a node's periodic health report to the cluster controller. */
   | { readonly type: 'report'; readonly report: NodeReport }
   /**
-   * Asks a node for its status. With `events`, the answer includes its operational events after
+   * Asks a node for its status. With `events`, the result includes its operational events after
    * that position.
    */
   | { readonly type: 'describe'; readonly events?: EventPosition }
   /** Tells a node that the caller stops on purpose. */
   | { readonly type: 'stopping' }
   /**
-   * Asks a node for new messages in the partitions that it leads. The cursor of the answer is valid
+   * Asks a node for new messages in the partitions that it leads. The cursor of the result is valid
    * at that node only.
    */
   | { readonly type: 'feed'; readonly actor: Actor; readonly query: PeerFeedQuery }

@@ -20,7 +20,7 @@ import { rawExchange } from './raw-exchange.ts';
 const patient = {
   heartbeatMs: 1_000,
   missedHeartbeatsMax: patienceMs / 1_000,
-  keepaliveAnswerMs: patienceMs,
+  keepaliveResponseMs: patienceMs,
   connectMs: patienceMs,
 };
 const newestEpoch = encodeMessage(1, { type: 'fenced', leaderEpoch: Number.MAX_SAFE_INTEGER });

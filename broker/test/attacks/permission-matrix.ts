@@ -10,7 +10,7 @@ type Need =
   | 'to subscribe'
   /** The row has a rule of its own. */
   | 'its rule'
-  /** `see` needs any right to the record. Otherwise the named right is needed. */
+  /** `see` needs any permission on the record. Otherwise the named one is needed. */
   | 'see'
   | Permission;
 

@@ -10,7 +10,12 @@ import { introduceAll, startPeer, stopPeer, type TestPeer } from '../../peers/te
 import { waitUntil } from '../rig/wait-until.ts';
 import { unpackRelease } from './releases.ts';
 
-const settings = { heartbeatMs: 60_000, connectMs: 60_000, lateAnswerMs: 60_000 };
+const settings = {
+  heartbeatMs: 60_000,
+  connectMs: 60_000,
+  lateResponseMs: 60_000,
+  lateAnswerMs: 60_000, // its name in 0.6.0
+};
 
 /** Loads the network of 0.6.0, the last release without call streams. */
 async function loadOldNetwork(): Promise<typeof GrpcPeerNetwork> {

@@ -42,7 +42,7 @@ const weights = {
   createGroup: 3,
   deleteGroup: 1,
   openSubscription: 1,
-  changeRight: 3,
+  changePermission: 3,
   changeQuota: 2,
   join: 5,
   leave: 1.5,
@@ -212,7 +212,7 @@ export class CollidingNames {
   }
 
   /** Gives or removes the permission to all addresses of a private topic. */
-  async changeRight(person: Person, name: string): Promise<void> {
+  async changePermission(person: Person, name: string): Promise<void> {
     const topic = this.#topics.get(name);
     if (!topic?.isPrivate || topic.owner === person) {
       return;

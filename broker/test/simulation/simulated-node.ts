@@ -241,7 +241,7 @@ export class SimulatedNode {
   call<T>(work: (router: Router) => Promise<T>): Promise<T> {
     const boot = this.#boot;
     if (boot?.router === undefined) {
-      return Promise.reject(new ResponseLost({ wasHeard: false }));
+      return Promise.reject(new ResponseLost({ wasReceived: false }));
     }
     const { router } = boot;
     return new Promise<T>((resolve, reject) => {

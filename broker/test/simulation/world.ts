@@ -13,9 +13,9 @@ export class ResponseLost extends Error {
   /** False if the node was down, so the request had no effect. */
   readonly wasReceived: boolean;
 
-  constructor({ wasHeard = true } = {}) {
+  constructor({ wasReceived = true } = {}) {
     super();
-    this.wasReceived = wasHeard;
+    this.wasReceived = wasReceived;
   }
 }
 

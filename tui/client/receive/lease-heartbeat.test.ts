@@ -14,7 +14,7 @@ const leaseMs = 600_000;
 const extended = { outcome: 'extended' } as const;
 const stale = { lease: '', error: { code: 'stale_lease' } };
 
-/** A heartbeat whose calls are recorded. `answer` gives the result for all leases of a request. */
+/** A heartbeat whose calls are recorded. `respond` gives the result for all leases of a request. */
 function recorded(respond: (request: SettleRequest) => unknown = () => extended) {
   const requests: NonNullable<SettleRequest['extend']>[] = [];
   const otherCalls: string[] = [];

@@ -131,7 +131,7 @@ export class Messages extends GroupMessages {
       method: 'POST',
       path: messagePaths.all,
       body,
-      isAnswer: hasResults,
+      isResponse: hasResults,
     } as const;
     return sendResponseOf(await this.#calls.call(call));
   }

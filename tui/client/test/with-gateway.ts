@@ -14,7 +14,7 @@ import { WebSocket, WebSocketServer } from 'ws';
 export class Gateway {
   /** The gateway's own response to every request. Open calls and sockets go on. */
   ownResponse: { readonly status: number; readonly text?: string } | undefined;
-  /** Limits `answer` to the REST requests whose path matches. */
+  /** Limits `ownResponse` to the REST requests whose path matches. */
   interceptedPaths = /^/;
   /** The delay of each request, response and message. */
   delayMs = 0;

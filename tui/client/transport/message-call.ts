@@ -65,7 +65,7 @@ export function restCallOf(
     if (idempotencyKey !== undefined) {
       headers['idempotency-key'] = idempotencyKey;
     }
-    return { ...call, method: 'POST', path: messagePaths.all, headers, isAnswer: hasResults };
+    return { ...call, method: 'POST', path: messagePaths.all, headers, isResponse: hasResults };
   }
 
   const paths = 'queue' in group ? queuePaths : subscriptionPaths;

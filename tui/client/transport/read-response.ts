@@ -56,7 +56,7 @@ export function isSuccess(status: number, body: unknown, call: RestCall): boolea
   const fits =
     call.resultField === undefined ? typeof body !== 'string' : call.resultField in Object(body);
   const isOk = status >= 200 && status < 300;
-  return (isOk && fits) || call.isAnswer?.(body) === true;
+  return (isOk && fits) || call.isResponse?.(body) === true;
 }
 
 /** Whether a proxy ended a long-poll with status 504 before its wait was over. */

@@ -64,7 +64,7 @@ export interface RestCall extends InternalCallOptions {
   /** A field that every result of a node has. A response without it comes from another server. */
   readonly resultField?: string | undefined;
   /** Accepts a response as a result although its status is not 2xx. */
-  readonly isAnswer?: ((body: unknown) => boolean) | undefined;
+  readonly isResponse?: ((body: unknown) => boolean) | undefined;
 }
 
 export const callFields: Record<keyof RestCall | 'onSocket', true> = {
@@ -85,7 +85,7 @@ export const callFields: Record<keyof RestCall | 'onSocket', true> = {
   isOfWorker: true,
   hasFallback: true,
   resultField: true,
-  isAnswer: true,
+  isResponse: true,
   onSocket: true,
 };
 

@@ -10,7 +10,7 @@
 //                                    │  ▲                                     ▲
 //       a snapshot halves the        │  │ still short, or                     │
 //       replica, or the partition    ▼  │ cancelled                           │
-//       cannot commit without it   replaces its replica ──has room again──────┘
+//       cannot commit without it   replaces its replica ──has space again─────┘
 //
 // Sizes are estimates, so the follower may cancel the snapshot. It then says so in each hello, and
 // stays paused until the conditions have changed.

@@ -39,7 +39,7 @@ export type ReplicaInput =
   | { readonly type: 'record'; readonly versioned: VersionedRecord; readonly isCurrent: boolean }
   | { readonly type: 'proposed'; readonly nonce: string; readonly outcome: ProposalOutcome }
   /**
-   * The coordinator's answer to whether the partition's assignment still has the version that the
+   * The coordinator's reply to whether the partition's assignment still has the version that the
    * leader knows.
    */
   | { readonly type: 'versionChecked'; readonly check: number; readonly isCurrent: boolean }
@@ -73,7 +73,7 @@ export type ReplicaInput =
       readonly nodes: ReadonlySet<string>;
       readonly slowest: ReadonlySet<string>;
     }
-  /** The free space of this node's store, if known. The catalog is never told. */
+  /** The free space of this node's store, if known. The catalog never gets it. */
   | {
       readonly type: 'space';
       readonly freeBytes: number | undefined;
@@ -105,7 +105,7 @@ export type ReplicaInput =
       readonly cancelledFreeBytes?: number | undefined;
     }
   /**
-   * Asks whether this replica still leads and may deliver messages. Answered with `confirmed`.
+   * Asks whether this replica still leads and may deliver messages. The result is `confirmed`.
    * `logEnd` is the log's end when a waiting request arrived, in this leader's term.
    */
   | { readonly type: 'confirm'; readonly id: number; readonly logEnd?: number | undefined }
@@ -119,12 +119,12 @@ export type ReplicaInput =
 export type ReplicaEffect =
   | { readonly type: 'write'; readonly write: LogWrite }
   | { readonly type: 'send'; readonly to: string; readonly message: PeerMessage }
-  /** Read entries for a follower. Answered with `rowsRead`. */
+  /** Read entries for a follower. The result is `rowsRead`. */
   | { readonly type: 'read'; readonly to: string; readonly from: number; readonly until: number }
   | { readonly type: 'propose'; readonly proposal: Proposal }
   | { readonly type: 'readRecord' }
   | { readonly type: 'checkVersion'; readonly check: number; readonly version: number }
-  /** Fetch and install a snapshot. Answered with `installed`. */
+  /** Fetch and install a snapshot. The result is `installed`. */
   | { readonly type: 'install'; readonly from: string }
   /**
    * Start leading: append the first log entry of this leader epoch. Repeated if that entry could
@@ -146,7 +146,7 @@ export type ReplicaEffect =
    */
   | { readonly type: 'rotateStorage'; readonly reason: string }
   /**
-   * Tell the operator that this replica keeps committed entries which its leader lacks
+   * Warn the operator that this replica keeps committed entries which its leader lacks
    * (docs/internals/replication.md, rules 12 and 70).
    */
   | {

@@ -56,7 +56,7 @@ export interface QueuePlan {
 export type QueueEvent = { readonly at: number } & (
   | { readonly type: 'arrived'; readonly job: Job }
   | { readonly type: 'leased' | 'finished'; readonly attempt: Attempt }
-  /** A worker with a free place has found no job. This repeats every `pollMs`. */
+  /** A worker with a free slot has found no job. This repeats every `pollMs`. */
   | { readonly type: 'polled'; readonly worker: string }
   | { readonly type: 'failover' }
 );

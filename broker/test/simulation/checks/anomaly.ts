@@ -13,7 +13,7 @@ export type AnomalyClass =
   | 'miscounted' // counts, listings or states differ from the log
   | 'unfaithful log' // an entry that a correct leader could not have written
   | 'leaked' // kept, in memory or on disk, although nothing needs it
-  | 'fold differs' // checkpoint + suffix, full replay and the running node disagree
+  | 'state differs' // checkpoint + suffix, full replay and the running node disagree
   | 'missed' // a subscription lacks a message that its filter and its start give it
   | 'misdirected' // a subscription has a message that it should not get
   | 'misplaced' // a definition is missing, different or in a wrong partition

@@ -26,7 +26,7 @@ export async function auditState(
   ledger.checks += 1;
   if (log.state.hash() !== expected) {
     ledger.report(
-      'fold differs',
+      'state differs',
       `partition ${partition}: ${who} and a full replay of ${rows.length} entries`,
     );
   }
@@ -41,7 +41,7 @@ export async function auditState(
     ledger.checks += 1;
     if (found !== expected) {
       const what = `partition ${partition}: the ${which} checkpoint of ${who} at ${checkpoint.offset} + suffix`;
-      ledger.report('fold differs', typeof found === 'string' ? `${what}: ${found}` : what);
+      ledger.report('state differs', typeof found === 'string' ? `${what}: ${found}` : what);
     }
   }
 }

@@ -100,7 +100,7 @@ export class ClusterChecker {
       this.#hashes.set(position, { hash, node: name });
     } else if (known.hash !== hash) {
       this.#report(
-        'fold differs',
+        'state differs',
         `partition ${position}: ${name} has ${hash}, ${known.node} had ${known.hash}`,
       );
     }

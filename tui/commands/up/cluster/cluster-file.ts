@@ -106,7 +106,7 @@ const isHeld = ({ pid }: ClusterFile): boolean => pid !== process.pid && isProce
 export type ClaimResult =
   | { readonly kind: 'held'; readonly clusterFile: ClusterFile }
   /**
-   * This process now owns the cluster's data folder. `leftBehind` lists the children of a killed
+   * This process now owns the cluster's data directory. `leftBehind` lists the children of a killed
    * `chasqui up`, which may still be running.
    */
   | {

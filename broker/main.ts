@@ -51,7 +51,7 @@ import { isInUse } from './start/stand-by.ts';
 import { StartupStatusServer } from './start/startup-status-server.ts';
 import { type RunningNode, superviseNode } from './start/supervise-node.ts';
 import { AddressGuard } from './webhook-security/address-guard.ts';
-import { WebhookManager } from './webhooks/webhook-manager.ts';
+import { PusherSupervisor } from './webhooks/webhook-manager.ts';
 
 /** The settings of a node. proto/node-settings.ts describes those that an operator can set. */
 export interface NodeSettings
@@ -210,7 +210,7 @@ async function assembleNode(
     clusterId: () => runtime.membership.clusterIdentity?.id,
     timelineId: () => runtime.membership.admission?.timeline.id ?? '',
     freeBytes: () => runtime.freeBytes,
-    reach: () => runtime.reach.forHeartbeat,
+    reach: () => runtime.connectivity.forHeartbeat,
     pace: () => runtime.membership.speed.forHeartbeat,
     health: () => runtime.health.forHeartbeat,
   };
@@ -533,7 +533,7 @@ async function serve(node: NodeParts): Promise<RunningNode> {
   addresses.push(...open.map(({ address }) => address));
   await maintainNodeFile(node);
   const stopHousekeeping = removeExpiredSessions(auth, clock, log);
-  const webhooks = new WebhookManager({
+  const webhooks = new PusherSupervisor({
     runtime,
     router,
     guard: webhookGuard,

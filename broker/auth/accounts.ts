@@ -9,7 +9,7 @@ import { withDefaultRefusal } from '../core/catalog/quotas.ts';
 import { type AuthEnvironment, randomText } from './auth-environment.ts';
 import type { KeyedMutex } from './keyed-mutex.ts';
 import { fitsPasswordLimits, type PasswordHasher } from './password-hasher.ts';
-import { networkOf, type RateAllowance, Throttle } from './throttle.ts';
+import { KeyedRateLimiter, networkOf, type RateAllowance } from './throttle.ts';
 
 /**
  * The limit on wrong passwords, for each pair of user and network. A limit per user would let
@@ -69,14 +69,14 @@ export interface PasswordAttempt {
 /** Users and their passwords. */
 export class Accounts {
   readonly #deps: AccountDependencies;
-  readonly #attempts: Throttle;
-  readonly #failureLines: Throttle;
+  readonly #attempts: KeyedRateLimiter;
+  readonly #failureLines: KeyedRateLimiter;
   #unloggedFailures = 0;
 
   constructor(deps: AccountDependencies) {
     this.#deps = deps;
-    this.#attempts = new Throttle(deps.steadyClock, passwordAttempts);
-    this.#failureLines = new Throttle(deps.steadyClock, failureLines);
+    this.#attempts = new KeyedRateLimiter(deps.steadyClock, passwordAttempts);
+    this.#failureLines = new KeyedRateLimiter(deps.steadyClock, failureLines);
   }
 
   async register(name: string, password: string): Promise<UserRecord> {

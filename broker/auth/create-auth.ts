@@ -62,10 +62,10 @@ import { definitionsOwnedBy, type EndClient, freeUserName, removeUser } from './
 import { replaceSigningKey } from './replace-signing-key.ts';
 import { ServiceTokens, type ServiceTokenView } from './service-tokens.ts';
 import { Sessions } from './sessions.ts';
-import { type RateAllowance, Throttle } from './throttle.ts';
+import { KeyedRateLimiter, type RateAllowance } from './throttle.ts';
 import { expiryRefusal } from './token-expiry.ts';
 import { TokenOwnerLookup } from './token-owner-lookup.ts';
-import { TokensInUse } from './tokens-in-use.ts';
+import { TokenUsageTracker } from './tokens-in-use.ts';
 
 /**
  * Ownership changes written per batch when a user's resources go to another user. Other writes fit
@@ -116,14 +116,14 @@ export class NodeAuth implements Auth {
   readonly claimants: TokenOwnerLookup;
   readonly feedTickets: FeedTickets;
   readonly devices: DeviceLogIns;
-  readonly #tokensInUse: TokensInUse;
+  readonly #tokenUsageTracker: TokenUsageTracker;
   readonly #env: AuthEnvironment;
   readonly #registration: AuthOptions['registration'];
   readonly #tokens: AccessTokens;
   readonly #live: LiveSessions;
   readonly #sessions: Sessions;
   readonly #accounts: Accounts;
-  readonly #calls: Throttle | undefined;
+  readonly #calls: KeyedRateLimiter | undefined;
   readonly #heartbeats: HeartbeatRateLimit | undefined;
   readonly #connections: ConnectionHost;
   readonly #keyWatchers: (() => void)[] = [];
@@ -133,7 +133,9 @@ export class NodeAuth implements Auth {
     const env = { catalog, clock, after, random, log };
     const steadyClock = { now: () => clock.steady() };
     this.#calls =
-      rateLimit === undefined ? undefined : new Throttle(steadyClock, callsPerSecond(rateLimit));
+      rateLimit === undefined
+        ? undefined
+        : new KeyedRateLimiter(steadyClock, callsPerSecond(rateLimit));
     this.#heartbeats = this.#calls && new HeartbeatRateLimit(steadyClock, this.#calls);
     const perUser = new KeyedMutex();
     this.#env = env;
@@ -143,7 +145,7 @@ export class NodeAuth implements Auth {
     const deps = { env, tokens: this.#tokens, live: this.#live, perUser };
     this.#sessions = new Sessions(deps);
     this.serviceTokens = new ServiceTokens(deps);
-    this.#tokensInUse = new TokensInUse(catalog);
+    this.#tokenUsageTracker = new TokenUsageTracker(catalog);
     this.grants = new Grants(env);
     this.accessKeys = new AccessKeys(env, (claims) => this.#identifyIfLive(claims));
     this.claimants = new TokenOwnerLookup(env, this.#tokens);
@@ -329,7 +331,7 @@ export class NodeAuth implements Auth {
     const { catalog } = this.#env;
     const session = catalog.state.sessions.get(claims.sessionId);
     if (session?.token !== undefined) {
-      this.#tokensInUse.used(session);
+      this.#tokenUsageTracker.used(session);
     } else if (session !== undefined) {
       this.#sessions.used(session);
     }
@@ -517,10 +519,10 @@ export class NodeAuth implements Auth {
     for (const { sessionId } of this.#connections.open) {
       const session = catalog.state.sessions.get(sessionId);
       if (session?.token !== undefined) {
-        this.#tokensInUse.used(session);
+        this.#tokenUsageTracker.used(session);
       }
     }
-    return this.#tokensInUse.list(clock.now());
+    return this.#tokenUsageTracker.list(clock.now());
   }
 
   /** Removes one batch of expired sessions and returns their number. */

@@ -5,7 +5,7 @@
 // So a call that may be a heartbeat is first paid from a second, larger allowance. If it proves to
 // be anything else, it is counted then. With that allowance used up, it is counted at once.
 import { limits } from '../../proto/limits.ts';
-import { Throttle } from './throttle.ts';
+import { KeyedRateLimiter } from './throttle.ts';
 
 /** A call that does not count towards its user's rate limit yet. Only the first count has effect. */
 export interface UncountedCall {
@@ -20,13 +20,13 @@ export interface UncountedCall {
 
 /** The users' allowances for heartbeats, beside their rate limit. */
 export class HeartbeatRateLimit {
-  readonly #calls: Throttle;
-  readonly #heartbeats: Throttle;
+  readonly #calls: KeyedRateLimiter;
+  readonly #heartbeats: KeyedRateLimiter;
 
-  constructor(clock: { now(): number }, calls: Throttle) {
+  constructor(clock: { now(): number }, calls: KeyedRateLimiter) {
     const perSecond = limits.freeHeartbeatsPerSecond;
     this.#calls = calls;
-    this.#heartbeats = new Throttle(clock, {
+    this.#heartbeats = new KeyedRateLimiter(clock, {
       atOnce: perSecond,
       recoveryMs: 1_000 / perSecond,
       detail: '',

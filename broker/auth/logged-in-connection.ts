@@ -2,13 +2,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { BrokerError } from '../core/broker-error.ts';
 import type { AccessClaims } from './access-tokens.ts';
 import type { Identity } from './authenticated-user.ts';
-import type { Throttle } from './throttle.ts';
+import type { KeyedRateLimiter } from './throttle.ts';
 
 /** The state and checks that all connections of a node share. */
 export interface ConnectionHost {
   readonly open: Set<LoggedInConnection>;
   /** The users' rate limit, if the node has one. */
-  readonly calls: Throttle | undefined;
+  readonly calls: KeyedRateLimiter | undefined;
   /** Returns why a log-in has ended, or undefined while it is valid. */
   refusalOf(claims: AccessClaims): BrokerError | undefined;
   identify(claims: AccessClaims): Identity;

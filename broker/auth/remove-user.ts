@@ -4,7 +4,7 @@ import { BrokerError } from '../core/broker-error.ts';
 import type { DefinitionRecord, UserRecord } from '../core/catalog/catalog-record.ts';
 import type { CatalogState } from '../core/catalog/catalog-state.ts';
 import { clientsOf } from '../core/catalog/user-deletion.ts';
-import { sleep } from '../runtime/time/clock.ts';
+import { sleepOn } from '../runtime/time/clock.ts';
 import { allowedSkewMs } from '../runtime/time/compare-clocks.ts';
 import type { AuthEnvironment } from './auth-environment.ts';
 import {
@@ -96,7 +96,7 @@ export async function freeUserName(env: AuthEnvironment, user: UserRecord): Prom
   const now = env.clock.steady();
   const waitMs = (deletedAt.get(user) ?? now) + freeAfterMs - now;
   if (waitMs > 0) {
-    await sleep(env.after, waitMs);
+    await sleepOn(env.after, waitMs);
   }
   mustOwnNothing(env, name);
   const setUp = definitionsSetUpBy(env.catalog.state, name);

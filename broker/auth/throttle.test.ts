@@ -2,11 +2,11 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { passwordAttempts } from './accounts.ts';
 import { refusal } from './test/with-auth.ts';
-import { networkOf, Throttle } from './throttle.ts';
+import { KeyedRateLimiter, networkOf } from './throttle.ts';
 
 function throttleAt(time: number) {
   const clock = { time, now: () => clock.time };
-  const throttle = new Throttle(clock, passwordAttempts);
+  const throttle = new KeyedRateLimiter(clock, passwordAttempts);
   const fail = (name: string, times: number) => {
     for (let count = 0; count < times; count++) {
       throttle.count(name);

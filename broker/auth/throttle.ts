@@ -16,7 +16,7 @@ export interface RateAllowance {
  * A rate limiter with a separate allowance for each key. It remembers only the most recently used
  * keys.
  */
-export class Throttle {
+export class KeyedRateLimiter {
   readonly #clock: { now(): number };
   readonly #allowance: RateAllowance;
   /**

@@ -1,5 +1,5 @@
 /** The first `count` items of a sequence that may be long. */
-export function firstOf<Item>(items: Iterable<Item>, count: number): Item[] {
+export function takeFirst<Item>(items: Iterable<Item>, count: number): Item[] {
   const first: Item[] = [];
   for (const item of items) {
     if (first.length >= count) {

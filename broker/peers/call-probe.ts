@@ -5,7 +5,7 @@ import { type LinkDependencies, OutgoingCalls, type PeerTarget } from './outgoin
  * Finds out whether calls to a peer work. Its heartbeats do not show that, because either node may
  * have opened their stream: a firewall can close one node's port, and leave the stream alive.
  */
-export class CallProbe {
+export class ReachabilityProbe {
   isCallable = true;
   readonly #calls: OutgoingCalls;
   /**

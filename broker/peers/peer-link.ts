@@ -3,7 +3,7 @@ import { backoffMs } from '../core/backoff.ts';
 import type { PeerMessage } from '../core/cluster/replica/peer-message.ts';
 import type { PeerVitals } from '../runtime/membership/peer-network.ts';
 import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
-import { CallProbe } from './call-probe.ts';
+import { ReachabilityProbe } from './call-probe.ts';
 import type { Vitals } from './frame-codec.ts';
 import {
   fetchSnapshot,
@@ -40,7 +40,7 @@ export class PeerLink {
   readonly isOpener: boolean;
   /** The peer's last heartbeat on the current stream. */
   #lastVitals: Omit<PeerVitals, 'isCallable'> | undefined;
-  #probe: CallProbe | undefined;
+  #probe: ReachabilityProbe | undefined;
   readonly #target: PeerTarget;
   readonly #tools: LinkDependencies;
   readonly #owner: PeerLinkOwner;
@@ -141,7 +141,7 @@ export class PeerLink {
 
     // An older release would log each ping as an error.
     if (reach !== undefined) {
-      this.#probe ??= new CallProbe(this.#target, this.#tools, this.calls);
+      this.#probe ??= new ReachabilityProbe(this.#target, this.#tools, this.calls);
     }
   }
 

@@ -20,11 +20,11 @@ function catalogWith(...ids: (number | undefined)[]): CatalogService {
     ids.shift();
   };
   const catalog = { log: { state: { queues: { get } } } };
-  const reach = { mustBeInContact: () => {} };
+  const connectivity = { mustBeInContact: () => {} };
   return new CatalogService({
     cluster: { partitions: 1 },
     catalog,
-    reach,
+    connectivity,
     catalogClient: { catchUp },
   } as never);
 }

@@ -27,7 +27,7 @@ import { definitionSeenBy } from './groups/webhook-options.ts';
 import { checkName } from './input-checks.ts';
 import type { ListNames } from './lists/list-types.ts';
 import { expectReply, type PartitionPort, PartitionPorts } from './partition-ports.ts';
-import { FullQuotas } from './quotas/full-quotas.ts';
+import { FullQuotaTracker } from './quotas/full-quotas.ts';
 
 interface Records {
   readonly queue: QueueRecord;
@@ -76,14 +76,14 @@ export class CatalogService {
   webhookGuard = new AddressGuard();
   /** The result of this node's last count of the stored bytes. */
   overQuota: OverQuota = new Map();
-  readonly fullQuotas: FullQuotas;
+  readonly fullQuotaTracker: FullQuotaTracker;
   /** Whether a user is a member of a `$share` group. */
   isShareMember = (_record: SubscriptionRecord, _user: string) => false;
 
   constructor(runtime: NodeRuntime) {
     this.runtime = runtime;
     this.ports = new PartitionPorts(runtime);
-    this.fullQuotas = new FullQuotas(runtime);
+    this.fullQuotaTracker = new FullQuotaTracker(runtime);
   }
 
   get state(): CatalogState {
@@ -117,7 +117,7 @@ export class CatalogService {
 
   /** Throws if the node is starting, stopping or cut off, or has failed. */
   mustServe(): void {
-    this.runtime.reach.mustBeInContact();
+    this.runtime.connectivity.mustBeInContact();
     const reason = this.runtime.notServing;
     if (reason === undefined) {
       return;

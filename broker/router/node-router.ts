@@ -31,7 +31,7 @@ import { type GroupPatch, toGroupOptions, withCheckedTargets } from './groups/gr
 import { GroupService, optionsUpdate } from './groups/group-service.ts';
 import type { GroupCalls } from './groups/group-types.ts';
 import { QueueDefinitions } from './groups/queue-definitions.ts';
-import { SqsDeliveries } from './groups/sqs-deliveries.ts';
+import { SqsDeliveryRules } from './groups/sqs-deliveries.ts';
 import { SubscriptionService } from './groups/subscription-service.ts';
 import { checkSend } from './input-checks.ts';
 import type {
@@ -58,9 +58,9 @@ import { readEnds } from './messages/read-results.ts';
 import type { Ends, EndsQuery } from './messages/result-types.ts';
 import { sendMessages } from './messages/send-messages.ts';
 import { MqttClientService } from './mqtt/client-service.ts';
-import { ClientSessions } from './mqtt/client-sessions.ts';
+import { ClientSessionRegistry } from './mqtt/client-sessions.ts';
 import { MqttTopics } from './mqtt/mqtt-topics.ts';
-import { ShareGroups } from './mqtt/share-groups.ts';
+import { ShareGroupLifecycle } from './mqtt/share-groups.ts';
 import { SharedSubscriptions } from './mqtt/shared-subscriptions.ts';
 import { changeOptions, type OptionChange, previewChange } from './option-changes.ts';
 import { expectReply } from './partition-ports.ts';
@@ -84,12 +84,12 @@ export class NodeRouter implements Router {
   readonly mqttTopics: MqttTopics;
   readonly clients: MqttClientService;
   readonly programs: RefusedProgramTracker;
-  readonly sessions: ClientSessions;
-  readonly shareGroups: ShareGroups;
+  readonly sessions: ClientSessionRegistry;
+  readonly shareGroupLifecycle: ShareGroupLifecycle;
   readonly sharedSubscriptions: SharedSubscriptions;
   readonly queues: GroupCalls;
   readonly queueDefinitions: QueueDefinitions;
-  readonly sqsDeliveries: SqsDeliveries;
+  readonly sqsDeliveries: SqsDeliveryRules;
   readonly jobsByPrefix: JobsByPrefix;
   readonly subscriptions: SubscriptionService;
   readonly topics: TopicCalls;
@@ -109,7 +109,7 @@ export class NodeRouter implements Router {
     this.#runtime = runtime;
     this.memory = runtime.memory;
     this.lines = runtime.lines;
-    this.contact = runtime.reach;
+    this.contact = runtime.connectivity;
     this.#catalog = new CatalogService(runtime);
     this.#feeds = new ClusterFeeds(this.#catalog);
     if (webhookGuard) {
@@ -118,19 +118,20 @@ export class NodeRouter implements Router {
     this.#storageKind = storageKind;
     this.#automatic = new AutomaticTopics(this.#catalog);
     this.mqttTopics = new MqttTopics(this.#catalog, this.#automatic);
-    this.sessions = new ClientSessions(this.#catalog, this.mqttTopics);
+    this.sessions = new ClientSessionRegistry(this.#catalog, this.mqttTopics);
     this.programs = new RefusedProgramTracker(this.#catalog);
     this.clients = new MqttClientService(this.#catalog, this.sessions, this.programs);
     this.queues = new GroupService(this.#catalog, 'queue');
     this.queueDefinitions = new QueueDefinitions(this.#catalog);
-    this.sqsDeliveries = new SqsDeliveries(this.#catalog);
+    this.sqsDeliveries = new SqsDeliveryRules(this.#catalog);
     this.jobsByPrefix = new JobsByPrefix(this.#catalog);
     this.subscriptions = new SubscriptionService(this.#catalog, this.#automatic);
-    this.shareGroups = new ShareGroups(this.#catalog, this.subscriptions);
-    this.#catalog.isShareMember = (record, user) => this.shareGroups.hasMember(record, user);
+    this.shareGroupLifecycle = new ShareGroupLifecycle(this.#catalog, this.subscriptions);
+    this.#catalog.isShareMember = (record, user) =>
+      this.shareGroupLifecycle.hasMember(record, user);
     this.sharedSubscriptions = new SharedSubscriptions(
       this.#catalog,
-      this.shareGroups,
+      this.shareGroupLifecycle,
       this.mqttTopics,
     );
     this.topics = new TopicService(this.#catalog);
@@ -138,7 +139,7 @@ export class NodeRouter implements Router {
     this.overview = new OverviewService(this.#catalog, this.clients, (actor, cursor) =>
       this.events(actor, cursor),
     );
-    this.quotas = new UserQuotas(this.#catalog, this.clients, this.shareGroups);
+    this.quotas = new UserQuotas(this.#catalog, this.clients, this.shareGroupLifecycle);
     this.examiner = new IncidentExaminer(this.#catalog);
     runtime.addHooks({
       handleFeed: ({ actor, query }, signal) => pollFeed(this.#catalog, actor, query, signal),
@@ -354,9 +355,9 @@ export class NodeRouter implements Router {
   }
 
   notReadyReason(): string | undefined {
-    const { notServing, isStoreUnavailable, outage, reach } = this.#runtime;
+    const { notServing, isStoreUnavailable, outage, connectivity } = this.#runtime;
     const ofStore = outage === undefined ? 'the store does not respond' : outageText(outage);
-    return notServing ?? reach.reason ?? (isStoreUnavailable ? ofStore : undefined);
+    return notServing ?? connectivity.reason ?? (isStoreUnavailable ? ofStore : undefined);
   }
 
   warning(): string | undefined {

@@ -16,7 +16,7 @@ import type { EventsView } from './events/gather-events.ts';
 import type { FeedMessage, FeedQuery, FeedView, LatestQuery } from './feed/feed-types.ts';
 import type { GroupCalls, SubscriptionCalls } from './groups/group-types.ts';
 import type { QueueDefinitions } from './groups/queue-definitions.ts';
-import type { SqsDeliveries } from './groups/sqs-deliveries.ts';
+import type { SqsDeliveryRules } from './groups/sqs-deliveries.ts';
 import type {
   ListPage,
   ListRequest,
@@ -49,7 +49,7 @@ import type { TopicCalls } from './topics/topic-types.ts';
 export interface Router {
   readonly queues: GroupCalls;
   readonly queueDefinitions: Pick<QueueDefinitions, 'get' | 'findKind' | 'list' | 'takesDeadTtl'>;
-  readonly sqsDeliveries: Pick<SqsDeliveries, 'ackEnded' | 'returnLetters'>;
+  readonly sqsDeliveries: Pick<SqsDeliveryRules, 'ackEnded' | 'returnLetters'>;
   readonly jobsByPrefix: Pick<JobsByPrefix, 'count' | 'cancel'>;
   readonly subscriptions: SubscriptionCalls;
   readonly topics: TopicCalls;

@@ -20,7 +20,7 @@ import { performance } from 'node:perf_hooks';
 import { setTimeout } from 'node:timers';
 import { limits } from '../../proto/limits.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import { deferUntilAccepted } from './defer-until-accepted.ts';
+import { yieldToNewConnections } from './defer-until-accepted.ts';
 
 /** The time that the calls of a queue may always take in one tick of the event loop. */
 const sliceMsMin = 2;
@@ -61,7 +61,7 @@ interface EventLoop {
 /** The real event loop, even if a test in this process replaces the timers later. */
 const realLoop: EventLoop = {
   now: performance.now.bind(performance),
-  afterInput: deferUntilAccepted,
+  afterInput: yieldToNewConnections,
   afterRest: (callback) => setTimeout(callback, 1),
   idleMs: () => performance.nodeTiming.idleTime,
 };

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { deferUntilAccepted } from './defer-until-accepted.ts';
+import { yieldToNewConnections } from './defer-until-accepted.ts';
 
 /** Opens `count` connections at once. Returns how many are accepted before the waiting work runs. */
 async function acceptedFirst(count: number): Promise<number> {
@@ -19,7 +19,7 @@ async function acceptedFirst(count: number): Promise<number> {
   }
   await once(server, 'connection');
   return await new Promise((resolve) => {
-    deferUntilAccepted(() => resolve(accepted));
+    yieldToNewConnections(() => resolve(accepted));
   });
 }
 

@@ -17,10 +17,10 @@ subscribe('net.server.socket', () => {
  * Calls back after the first tick of the event loop that accepts no connection. Node.js accepts
  * only one in each tick, so further ones probably wait behind it.
  */
-export function deferUntilAccepted(callback: () => void, ticksLeft = ticksMax): void {
+export function yieldToNewConnections(callback: () => void, ticksLeft = ticksMax): void {
   setImmediate(() => {
     if (acceptingTick === currentTick() && ticksLeft > 1) {
-      deferUntilAccepted(callback, ticksLeft - 1);
+      yieldToNewConnections(callback, ticksLeft - 1);
     } else {
       callback();
     }

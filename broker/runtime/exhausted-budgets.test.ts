@@ -1,11 +1,11 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { MemoryBudget } from '../core/memory/memory-budget.ts';
-import { ExhaustedBudgets } from './exhausted-budgets.ts';
+import { ExhaustedMemoryBudgets } from './exhausted-budgets.ts';
 
 test('a budget is used up from a refusal until the call would fit, and for ten seconds at least', () => {
   const budget = new MemoryBudget('definitions', 1_000);
-  const usedUp = new ExhaustedBudgets();
+  const usedUp = new ExhaustedMemoryBudgets();
   const namesAt = (now: number) => {
     usedUp.tick([budget], now);
     return usedUp.names.join();

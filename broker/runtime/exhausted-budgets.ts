@@ -9,7 +9,7 @@ const usedUpMs = { min: 10_000, max: 3_600_000 };
 /**
  * Remembers which memory budgets have refused a call lately, so that `chasqui why` can name them.
  */
-export class ExhaustedBudgets {
+export class ExhaustedMemoryBudgets {
   readonly #refusals = new Map<MemoryBudget, BudgetRefusal & { readonly at: number }>();
 
   get names(): string[] {

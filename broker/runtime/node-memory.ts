@@ -36,7 +36,7 @@ import type { DataPartitionState } from '../core/groups/data-partition-state.ts'
 import { ByteTally, MemoryBudget } from '../core/memory/memory-budget.ts';
 import type { PartitionLeader } from '../core/partition/partition-leader.ts';
 import { BlockingBudget } from './blocking-budget.ts';
-import { ExhaustedBudgets } from './exhausted-budgets.ts';
+import { ExhaustedMemoryBudgets } from './exhausted-budgets.ts';
 import { type After, systemAfter } from './time/clock.ts';
 
 /** How often the indexes of retained messages are measured. */
@@ -92,7 +92,7 @@ export class NodeMemory {
   readonly answers: BlockingBudget;
   readonly uncommitted = partOfHeap('uncommitted', 0.02, limits.mqttUncommittedBytesMax);
   readonly #catalog: (() => CatalogState) | undefined;
-  readonly #usedUp = new ExhaustedBudgets();
+  readonly #usedUp = new ExhaustedMemoryBudgets();
   #retained = new ByteTally();
   #measureAt = 0;
   #weighAt = 0;

@@ -15,7 +15,7 @@ import { CatalogClient } from './catalog/catalog-client.ts';
 import { DefinitionCopier } from './catalog/definition-copier.ts';
 import { FeatureLevel } from './catalog/feature-level.ts';
 import { LeaseRevoker } from './catalog/lease-revoker.ts';
-import { StaleSealRemover } from './catalog/stale-seal-remover.ts';
+import { SealedQueueReopener } from './catalog/stale-seal-remover.ts';
 import { UnusedTopicCleaner } from './catalog/unused-topic-cleaner.ts';
 import { ChangeWatchers } from './change-watchers.ts';
 import { ActivityMonitor } from './events/activity-monitor.ts';
@@ -46,12 +46,12 @@ import { Startup } from './startup.ts';
 import { findLargestDiskUsage } from './stats/largest-disk-usage.ts';
 import { partitionStats, refusingSends } from './stats/node-stats.ts';
 import { DiskSpaceMonitor } from './store/disk-space-monitor.ts';
-import { EarlyTrims } from './store/early-trims.ts';
+import { EarlyTrimReporter } from './store/early-trims.ts';
 import { ignoreFullDisk, Journal } from './store/journal.ts';
 import { Maintenance, type MaintenanceSettings } from './store/maintenance.ts';
 import type { SnapshotChunk } from './store/snapshot.ts';
 import { ignoreUnavailable, isLossOfStore, ReplicaTrouble } from './store/store-loss.ts';
-import { SyncTimer } from './store/sync-timer.ts';
+import { SyncLatencyMeter } from './store/sync-timer.ts';
 import { type After, afterOn } from './time/clock.ts';
 import { restMs, Ticker } from './time/ticker.ts';
 import { BacklogNotifier } from './waiting/backlog-notifier.ts';
@@ -110,11 +110,11 @@ export class NodeRuntime {
   readonly #hosted: HostedPartitions;
   readonly #journal: Journal;
   readonly #maintenance: Maintenance;
-  readonly #earlyTrims: EarlyTrims;
+  readonly #earlyTrimReporter: EarlyTrimReporter;
   readonly #diskSpaceMonitor: DiskSpaceMonitor;
   readonly #eventDetector: EventDetector;
   readonly #activityMonitor: ActivityMonitor;
-  readonly #staleSealRemover: StaleSealRemover;
+  readonly #sealedQueueReopener: SealedQueueReopener;
   readonly #scheduler: Scheduler = new Scheduler(this);
   readonly #watchers = new ChangeWatchers();
   readonly #ticker: Ticker;
@@ -141,18 +141,20 @@ export class NodeRuntime {
         runner.notify(input);
       }
     });
-    this.#earlyTrims = new EarlyTrims(this.events);
+    this.#earlyTrimReporter = new EarlyTrimReporter(this.events);
     this.#maintenance = new Maintenance(storage, clock, options.maintenance, {
       // The catalog may be stale on a cut-off node, and empty during a snapshot. Its limits might
       // then delete too much.
       limits: () =>
-        this.reach.isCutOff || !this.catalog.log.state.cluster ? undefined : this.historyLimits,
+        this.connectivity.isCutOff || !this.catalog.log.state.cluster
+          ? undefined
+          : this.historyLimits,
       neededFrom: (partition) => this.#hosted.neededFrom(partition),
       hasLowMember: (partition) => this.#hosted.hasLowMember(partition),
-      trimmedEarly: (trim) => this.#earlyTrims.record(trim, this.steadyNow),
+      trimmedEarly: (trim) => this.#earlyTrimReporter.record(trim, this.steadyNow),
     });
     const onFailure = (error: Error) => this.#fail(error);
-    const syncs = new SyncTimer(clock, options.busyMs);
+    const syncs = new SyncLatencyMeter(clock, options.busyMs);
     this.#journal = new Journal(storage, onFailure, options.onJournalWritten, syncs);
     this.#diskSpaceMonitor = new DiskSpaceMonitor(storage, this.#journal);
     this.#hosted = new HostedPartitions({
@@ -178,7 +180,7 @@ export class NodeRuntime {
       onFailure,
     });
     this.definitions = new DefinitionCopier(this.#hosted, () => this.cluster.partitions, clock);
-    this.#staleSealRemover = new StaleSealRemover(this.#hosted, (entry) =>
+    this.#sealedQueueReopener = new SealedQueueReopener(this.#hosted, (entry) =>
       this.catalogClient.append(entry),
     );
     this.membership = new Membership({
@@ -233,15 +235,15 @@ export class NodeRuntime {
     return this.#options.name;
   }
 
-  get reach(): Connectivity {
-    return this.membership.reach;
+  get connectivity(): Connectivity {
+    return this.membership.connectivity;
   }
 
   get description(): NodeDescription {
     const featureLevel = this.featureLevel.offered;
     const reach = {
-      isCutOff: this.reach.isCutOff,
-      unreachable: this.health.unexplained(this.reach.unreachable()),
+      isCutOff: this.connectivity.isCutOff,
+      unreachable: this.health.unexplained(this.connectivity.unreachable()),
     };
     const { freeBytes, disk, spaceUnknown } = this.storageStats;
     const capacity = { freeBytes, disk, spaceUnknown, usedUpBudgets: this.memory.usedUp };
@@ -262,14 +264,14 @@ export class NodeRuntime {
   get stats() {
     return {
       ...partitionStats(this.#hosted, this.membership.replicationFactor),
-      isReady: this.#state === 'serving' && !this.reach.isCutOff && !this.isStoreUnavailable,
-      brokenLinks: this.reach.brokenLinks.length,
+      isReady: this.#state === 'serving' && !this.connectivity.isCutOff && !this.isStoreUnavailable,
+      brokenLinks: this.connectivity.brokenLinks.length,
       sicknesses: this.health.sicknesses,
       isCoordinatorReachable: this.membership.isReachable,
       coordinatorServers: this.membership.coordinatorServers ?? [],
       refusingSends: refusingSends(this.#hosted, this.membership, this.freeBytes),
       scheduleRuns: this.#scheduler.runs,
-      earlyTrims: this.#earlyTrims.count,
+      earlyTrims: this.#earlyTrimReporter.count,
       journal: this.#journal,
       storage: this.storageStats,
     };
@@ -507,7 +509,7 @@ export class NodeRuntime {
     await this.#checkDiskSpace();
     const hasPeers = () => this.membership.nodes.size > 1;
     await Promise.all([this.membership.clocks.start(hasPeers), this.#startup.openPartitions()]);
-    await this.reach.start(() => this.#state === 'starting');
+    await this.connectivity.start(() => this.#state === 'starting');
     this.#reportFreeSpace();
     this.#startup.mustBeStarting();
     this.#state = 'serving';
@@ -516,7 +518,7 @@ export class NodeRuntime {
 
   #tick(): void {
     const { steadyNow } = this;
-    this.reach.check();
+    this.connectivity.check();
     this.membership.clocks.check();
     for (const runner of this.#hosted.all) {
       runner.tick(steadyNow);
@@ -528,7 +530,7 @@ export class NodeRuntime {
       steadyNow,
       () => this.localNodeState,
       () => this.membership.clusterState,
-      (peer) => this.reach.mayBlameNetworkFor(peer),
+      (peer) => this.connectivity.mayBlameNetworkFor(peer),
     );
     // A starting follower already copies entries.
     if (this.#hosted.data.length > 0 || this.#state === 'serving') {
@@ -550,7 +552,7 @@ export class NodeRuntime {
     this.definitions.tick(steadyNow);
     this.memory.tick(this.#hosted.data, steadyNow);
     this.featureLevel.tick(steadyNow).catch((error) => this.#fail(error));
-    this.#staleSealRemover.tick(steadyNow, this.now);
+    this.#sealedQueueReopener.tick(steadyNow, this.now);
     this.unusedTopicCleaner.tick(steadyNow);
     this.#activityMonitor.tick(this.#hosted.data, steadyNow, this.now, this.health.calmMs);
     this.#scheduler.tick();

@@ -5,7 +5,7 @@ import type { ReplyValue } from '../core/partition/partition-input.ts';
  * Returns the number in a partition's reply: an item count, or an offset. Throws a refusal as a
  * `BrokerError`.
  */
-export function countOf(value: ReplyValue): number {
+export function unwrapCountReply(value: ReplyValue): number {
   if (value.type === 'done') {
     return value.count;
   }

@@ -6,7 +6,7 @@ import { BrokerError } from '../core/broker-error.ts';
 import { CoalescedTask } from '../runtime/coalesced-task.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
 import { writeNodeFile } from '../runtime/store/data-directory.ts';
-import { type Clock, sleep } from '../runtime/time/clock.ts';
+import { type Clock, sleepOn } from '../runtime/time/clock.ts';
 
 const retryMs = 200;
 const temporaryErrors: ReadonlySet<ErrorCode> = new Set([
@@ -67,7 +67,7 @@ async function retryUntilCommitted<T>(runtime: NodeRuntime, work: () => Promise<
         throw error;
       }
     }
-    await sleep(runtime.after, retryMs);
+    await sleepOn(runtime.after, retryMs);
   }
 }
 

@@ -11,7 +11,7 @@ import { waitUntil } from '../test/rig/wait-until.ts';
 import { withNode } from '../test/rig/with-node.ts';
 import { AddressGuard } from '../webhook-security/address-guard.ts';
 import { secret, type Target, withTarget } from './test/with-target.ts';
-import { WebhookManager } from './webhook-manager.ts';
+import { PusherSupervisor } from './webhook-manager.ts';
 
 const hour = 3_600_000;
 const admin = { user: 'admin', admin: true };
@@ -25,7 +25,7 @@ const hangsUnlessHealthy: Target['respond'] = ({ path }) =>
 
 interface Scene {
   readonly target: Target;
-  readonly webhooks: WebhookManager;
+  readonly webhooks: PusherSupervisor;
   /** Creates a queue with a webhook, and sends it `count` messages that have one attempt each. */
   fill(user: string, name: string, count: number, options?: Partial<GroupOptions>): Promise<void>;
   countsOf(name: string): Promise<Readonly<Record<'ready' | 'leased' | 'acked' | 'dead', number>>>;
@@ -39,7 +39,7 @@ const withLimit = (connectionsMax: number, body: (scene: Scene) => Promise<void>
     withRuntime(async ({ runtime, clock }) => {
       const guard = new AddressGuard(['127.0.0.1']);
       const router = new NodeRouter(runtime, 'memory', guard);
-      const webhooks = new WebhookManager({
+      const webhooks = new PusherSupervisor({
         runtime,
         router,
         guard,

@@ -8,7 +8,7 @@ import { type RuntimeRig, withRuntime } from '../runtime/test/with-runtime.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
 import { AddressGuard } from '../webhook-security/address-guard.ts';
 import { secret, type Target, withTarget } from './test/with-target.ts';
-import { WebhookManager } from './webhook-manager.ts';
+import { PusherSupervisor } from './webhook-manager.ts';
 
 const ana = { user: 'ana', admin: false };
 const leaseMs = 10_000;
@@ -18,7 +18,7 @@ const leaseMs = 10_000;
  * one attempt.
  */
 const withOpenRequests = (
-  body: (rig: RuntimeRig, target: Target, webhooks: WebhookManager) => Promise<void>,
+  body: (rig: RuntimeRig, target: Target, webhooks: PusherSupervisor) => Promise<void>,
 ) =>
   withTarget((target) =>
     withRuntime(async (rig) => {
@@ -40,7 +40,7 @@ const withOpenRequests = (
         key: '',
       };
       await router.send(ana, Array(2).fill({ ...message, dueAt: 0 }));
-      const webhooks = new WebhookManager({
+      const webhooks = new PusherSupervisor({
         runtime,
         router,
         guard,
@@ -124,7 +124,7 @@ const withQueue = (options: object, body: (scene: Scene) => Promise<void>) =>
         leaseMs: 3_600_000,
         ...options,
       });
-      const webhooks = new WebhookManager({
+      const webhooks = new PusherSupervisor({
         runtime,
         router,
         guard,

@@ -33,7 +33,7 @@ const reportEveryMs = 600_000;
  * of one of its partitions. So its concurrency needs no agreement between nodes, and it moves with
  * the leader.
  */
-export class WebhookManager {
+export class PusherSupervisor {
   /** The number of finished requests since the node started. */
   readonly requests = { succeeded: 0, failed: 0 };
   readonly #node: NodeParts;
@@ -177,7 +177,7 @@ export class WebhookManager {
   #leaderOf(partition: number): object | undefined {
     const { runtime } = this.#node;
     const runner = runtime.runner(partition);
-    return runner?.isServing && !runtime.reach.isCutOff ? runner.machine : undefined;
+    return runner?.isServing && !runtime.connectivity.isCutOff ? runner.machine : undefined;
   }
 
   /** The partition whose leader runs the pusher: the one that the id picks, or the next with a leader. */

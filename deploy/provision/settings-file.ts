@@ -1,5 +1,5 @@
 // The text of a node's settings file, in the syntax of systemd's EnvironmentFile.
-import { parseSettings, type Setting } from '../../tui/commands/serve/parse-settings.ts';
+import { parseEnvFile, type Setting } from '../../tui/commands/serve/parse-settings.ts';
 import { PreflightError } from './errors.ts';
 import { operatorPath, readText } from './laptop-files.ts';
 
@@ -20,7 +20,7 @@ export function readTemplate(directory: string): string {
   const path = templatePath(directory);
   const text = readText(path);
   try {
-    parseSettings(text, path);
+    parseEnvFile(text, path);
   } catch (error) {
     throw new PreflightError((error as Error).message);
   }
@@ -34,7 +34,7 @@ const settingLine = ([name, value]: readonly [string, string]): string =>
 function valuesOf(text: string): Map<string, string> {
   const parse = (part: string): Setting[] | undefined => {
     try {
-      return parseSettings(part, '');
+      return parseEnvFile(part, '');
     } catch {
       return undefined;
     }

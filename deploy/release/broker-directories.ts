@@ -40,7 +40,7 @@ const notShipped = /\.test\.|\.d\.ts$|\/(?:test|bench|conformance|statements)\//
  * Builds the directory `chasqui` for each platform once. It has the layout of a clone, so the
  * systemd unit fits both.
  */
-export class BrokerDirectories {
+export class PlatformDirectoryBuilder {
   readonly #work: string;
   readonly #built = new Map<Platform, Promise<string>>();
   #libraries: Promise<void> | undefined;

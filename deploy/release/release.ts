@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { isOnPath } from '../../tui/commands/up/cluster/install-debian-packages.ts';
-import { BrokerDirectories, platforms } from './broker-directories.ts';
+import { PlatformDirectoryBuilder, platforms } from './broker-directories.ts';
 import { packClient } from './client-package.ts';
 import { packDebian } from './debian-package.ts';
 import { packDirectory, writeFile } from './release-files.ts';
@@ -18,7 +18,7 @@ interface Package {
 }
 
 function listPackages(work: string): Package[] {
-  const directories = new BrokerDirectories(work);
+  const directories = new PlatformDirectoryBuilder(work);
   const archives = platforms.map((platform) => ({
     name: `chasqui-${platform}.tar.gz`,
     pack: async (file: string) => packDirectory(await directories.of(platform), file),

@@ -14,7 +14,7 @@ import { sql } from '../generated/sql.ts';
 import { invalid } from '../partition-rules.ts';
 import { readNodeIdentity } from '../queries/node-row.ts';
 import { mebibyte, type StoreDisk } from './backup-space-guard.ts';
-import { DraftTables } from './draft-tables.ts';
+import { BackupTableWriter } from './draft-tables.ts';
 import {
   type BackupOptions,
   type BackupSource,
@@ -86,7 +86,7 @@ export function backUpServer(
     const { size, disk } = await measureServer(server, connection);
 
     const copy: BackupSource['copy'] = async (draft, signal) => {
-      using tables = await DraftTables.create(draft);
+      using tables = await BackupTableWriter.create(draft);
       using _abort = addAbortListener(signal, () => connection.destroy());
 
       await beginSnapshot(server, connection);

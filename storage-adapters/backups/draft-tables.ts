@@ -19,7 +19,7 @@ export function insertionOf(table: string, columns: readonly string[]): string {
  * The tables of a new SQLite file, which get the rows of a database server. Both kinds of store have
  * the same tables. The rows are copied with their checksums, and are not checked.
  */
-export class DraftTables implements Disposable {
+export class BackupTableWriter implements Disposable {
   readonly #database: Connection;
 
   private constructor(database: Connection) {
@@ -27,7 +27,7 @@ export class DraftTables implements Disposable {
   }
 
   /** Creates the tables of a store in the empty file `draft`. */
-  static async create(draft: string): Promise<DraftTables> {
+  static async create(draft: string): Promise<BackupTableWriter> {
     const database = new Database(draft, { fileMustExist: true });
     try {
       database.pragma(`page_size = ${pageSize}`);
@@ -39,7 +39,7 @@ export class DraftTables implements Disposable {
 
       await migrateSqlite(database);
       database.exec('begin');
-      return new DraftTables(database);
+      return new BackupTableWriter(database);
     } catch (error) {
       database.close();
       throw fromSqliteError(error, draft);

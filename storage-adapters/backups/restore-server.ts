@@ -22,7 +22,7 @@ import { type StorageAdapter, StorageError } from '../storage-adapter.ts';
 import { measureServer, type ServerSpace, withSession } from './back-up-server.ts';
 import { readBackup } from './backup-rows.ts';
 import { mebibytesText } from './backup-space-guard.ts';
-import { DraftTables } from './draft-tables.ts';
+import { BackupTableWriter } from './draft-tables.ts';
 import { MysqlTableReplacement } from './mysql-table-replacement.ts';
 import { PostgresTableReplacement } from './postgres-table-replacement.ts';
 import { storeInSession } from './session-store.ts';
@@ -124,7 +124,7 @@ export class LockedDatabase {
     const errors: string[] = [];
 
     const copy: BackupSource['copy'] = async (draft, signal) => {
-      using tables = await DraftTables.create(draft);
+      using tables = await BackupTableWriter.create(draft);
       using _abort = addAbortListener(signal, () => this.#connection.destroy());
 
       for (const table of this.#ownTables) {

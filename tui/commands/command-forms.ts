@@ -4,7 +4,7 @@ import { settings } from './cluster/settings.ts';
 import type { AnyCommand } from './command.ts';
 import { CommandForm } from './command-form.ts';
 import * as context from './contexts/context-commands.ts';
-import { type FoundBroker, findBroker } from './contexts/find-broker.ts';
+import { type VerifiedBroker, verifyBrokerAddress } from './contexts/find-broker.ts';
 import * as cause from './diagnosis/cause-commands.ts';
 import { explain } from './explain/explain.ts';
 import * as grant from './grant/grant-commands.ts';
@@ -31,14 +31,14 @@ import * as user from './users/user-commands.ts';
 
 // These read and write the values of single commands, for the screen's forms.
 export {
-  type FoundBroker,
-  findBroker,
   type LoggedIn,
   listedByName,
   messageValues,
   parseDuration,
   previewDeletion,
   publishTimeName,
+  type VerifiedBroker,
+  verifyBrokerAddress,
 };
 
 /**

@@ -6,7 +6,7 @@ import { describeError } from '../commands/print/describe-error.ts';
 import { type ClusterReport, fetchClusterReport } from '../operations/cluster/cluster-report.ts';
 import { fetchTotals } from '../operations/lists-and-totals.ts';
 import { addConnectionFlags, type CommandTarget } from '../text/suggested-commands.ts';
-import { type PollResult, Polls } from './polls.ts';
+import { DataPoller, type PollResult } from './polls.ts';
 
 /** A broker that the screen can show. */
 export interface BrokerTarget {
@@ -35,7 +35,7 @@ const noLogin: PollResult<never> = { value: undefined, error: new ChasquiError('
 /** The screen's link to one broker, for one login. */
 export class BrokerConnection {
   readonly broker: BrokerTarget;
-  readonly polls: Polls;
+  readonly polls: DataPoller;
   /** Work to do before the connection closes, such as releasing leases. */
   readonly onLeave = new Set<() => Promise<unknown>>();
   mark: ContextMark;
@@ -46,7 +46,7 @@ export class BrokerConnection {
   constructor(broker: BrokerTarget, onResponse: (wasAwaited: boolean) => void) {
     this.broker = broker;
     this.mark = broker.mark ?? {};
-    this.polls = new Polls(onResponse);
+    this.polls = new DataPoller(onResponse);
   }
 
   /** The options that lead a command to this broker, whichever context is the current one. */

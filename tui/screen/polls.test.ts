@@ -1,13 +1,13 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { withClock } from '../client/test/with-clock.ts';
-import { Polls } from './polls.ts';
+import { DataPoller } from './polls.ts';
 
 test('polls come half as often while nothing happens, and at once after a key', () =>
   withClock(async (pass) => {
     // Polls keep to the seconds of the clock, so the counts depend on when the test begins.
     await pass(2_500 - (Date.now() % 2_000));
-    const polls = new Polls(() => {});
+    const polls = new DataPoller(() => {});
     let requests = 0;
     const requestsIn = async (ms: number): Promise<number> => {
       const before = requests;

@@ -62,7 +62,7 @@ const wakeMs = 100;
  * a key starts a poll, and the first frame that does not read the key ends it. So panes start and
  * stop nothing, and hidden ones cost nothing.
  */
-export class Polls {
+export class DataPoller {
   readonly #polls = new Map<string, Poll>();
   readonly #onResponse: (wasAwaited: boolean) => void;
   #isStopped = false;

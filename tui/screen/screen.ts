@@ -134,7 +134,8 @@ export class Screen {
   }
 
   /**
-   * Reads data from the node, and keeps it current for as long as each frame reads it. See `Polls`.
+   * Reads data from the node, and keeps it current for as long as each frame reads it. See
+   * `DataPoller`.
    */
   read<T>(key: string, fetch: PollFetch<T>, options?: PollOptions): PollResult<T> {
     return this.connection.polls.read(key, fetch, options);

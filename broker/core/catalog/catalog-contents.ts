@@ -10,8 +10,8 @@ import {
 import { assert } from '../assert.ts';
 import { memoryChargeOf } from '../memory/catalog-bytes.ts';
 import { ByteTally } from '../memory/memory-budget.ts';
-import type { ClientRecord } from '../mqtt/client-record.ts';
-import { ClientRecords } from '../mqtt/client-records.ts';
+import type { MqttSessionRecord } from '../mqtt/client-record.ts';
+import { MqttSessionRecords } from '../mqtt/client-records.ts';
 import { topicOfFilter } from '../routing/topic-filter.ts';
 import type { ScheduleRecord } from '../schedules/schedule-record.ts';
 import {
@@ -65,7 +65,7 @@ export abstract class CatalogContents {
   readonly users = new UserRecords();
   readonly sessions = new SessionRecords();
   readonly grants = new GrantRecords();
-  readonly clients = new ClientRecords();
+  readonly clients = new MqttSessionRecords();
   readonly quotaIndex = new QuotaIndex();
   readonly #byKind = {
     client: this.clients,
@@ -106,7 +106,7 @@ export abstract class CatalogContents {
     return record?.kind === 'queue' ? (record as QueueRecord) : undefined;
   }
 
-  clientById(id: number): ClientRecord | undefined {
+  clientById(id: number): MqttSessionRecord | undefined {
     const record = this.records.get(id);
     return record?.kind === 'client' ? record : undefined;
   }

@@ -1,7 +1,7 @@
 import type { IEntry } from '../../../proto/log/log-messages.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
 import type { InputOf, PartitionEffect, RefusedOutcome } from '../partition/partition-input.ts';
-import { PendingOperations } from '../partition/pending-operations.ts';
+import { CommitWaiters } from '../partition/pending-operations.ts';
 import { isClientEntry, isKnownEntry } from './catalog-entries.ts';
 import type { CatalogState } from './catalog-state.ts';
 import { timeOfClientEntry } from './mqtt-session-changes.ts';
@@ -28,7 +28,7 @@ export class CatalogLeader {
    * the step-down.
    */
   readonly #leaderEpoch: number;
-  readonly #pending = new PendingOperations((id, value) =>
+  readonly #pending = new CommitWaiters((id, value) =>
     this.#effects.push({ type: 'reply', id, value }),
   );
   readonly nextDeadline = Number.POSITIVE_INFINITY;

@@ -4,7 +4,7 @@ import { type QuotaSettings, quotaSettings } from '../../../proto/quotas.ts';
 import { assert } from '../assert.ts';
 import { type DefinitionIdentity, identityOf } from '../groups/group-definition.ts';
 import { decodeGroupOptions, type GroupOptions } from '../groups/group-options.ts';
-import { type ClientRecord, clientRecordOf, clientState } from '../mqtt/client-record.ts';
+import { clientState, type MqttSessionRecord, mqttSessionRecordOf } from '../mqtt/client-record.ts';
 import { type ScheduleRecord, scheduleOf } from '../schedules/schedule-record.ts';
 import { type AccessGrant, isPermission } from './access/authorize.ts';
 
@@ -188,7 +188,7 @@ export type GroupKind = GroupRecord['kind'];
 export type DefinitionRecord = GroupRecord | TopicRecord | ScheduleRecord;
 
 export type CatalogRecord =
-  | ClientRecord
+  | MqttSessionRecord
   | FeatureLevelRecord
   | SettingsRecord
   | DeletedTopicRecord
@@ -461,7 +461,7 @@ export function decodeRecord(part: number, state: Uint8Array): CatalogRecord {
     return sessionRecordOf(sessionDefined, part);
   }
   if (entry.clientState) {
-    return clientRecordOf(entry.clientState, part);
+    return mqttSessionRecordOf(entry.clientState, part);
   }
   if (grantDefined) {
     return grantRecordOf(grantDefined, part);

@@ -1,6 +1,6 @@
 import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { IInboxDefined } from '../../../proto/log/log-messages.ts';
-import type { ClientRecord } from '../mqtt/client-record.ts';
+import type { MqttSessionRecord } from '../mqtt/client-record.ts';
 import { isPartitionOfRoute } from '../mqtt/client-records.ts';
 import type { Inbox } from '../mqtt/inbox.ts';
 import { type Inboxes, qos0Rules } from '../mqtt/inboxes.ts';
@@ -60,7 +60,11 @@ function qos0RuleOf({ featureLevel, settings }: CatalogState): number {
  * Whether an inbox lags behind its record. An inbox does not learn by itself of a new client, or of
  * a dead node.
  */
-function isOutdated(inbox: Inbox | undefined, record: ClientRecord, qos0Rule: number): boolean {
+function isOutdated(
+  inbox: Inbox | undefined,
+  record: MqttSessionRecord,
+  qos0Rule: number,
+): boolean {
   if (record.version !== inbox?.version) {
     return record.version > (inbox?.version ?? 0);
   }
@@ -73,7 +77,7 @@ function isOutdated(inbox: Inbox | undefined, record: ClientRecord, qos0Rule: nu
 
 function difference(
   catalog: CatalogState,
-  record: ClientRecord,
+  record: MqttSessionRecord,
   inbox: Inbox | undefined,
   partition: number,
 ) {

@@ -3,26 +3,29 @@ import type { IEntry } from '../../../proto/log/log-messages.ts';
 import {
   afterConnect,
   afterDisconnect,
-  type ClientRecord,
   changedFilters,
   clientName,
   filterOf,
+  type MqttSessionRecord,
 } from '../mqtt/client-record.ts';
 import {
-  type ClientRecords,
   collectsFrom,
+  type MqttSessionRecords,
   type TopicTopology,
   withNeededPartitions,
 } from '../mqtt/client-records.ts';
 import type { TopicRecord } from './catalog-record.ts';
 
 interface Catalog extends TopicTopology {
-  readonly clients: ClientRecords;
-  clientById(id: number): ClientRecord | undefined;
+  readonly clients: MqttSessionRecords;
+  clientById(id: number): MqttSessionRecord | undefined;
 }
 
 /** A session before and after an entry. Undefined stands for no session. */
-type Change = readonly [before: ClientRecord | undefined, after: ClientRecord | undefined];
+type Change = readonly [
+  before: MqttSessionRecord | undefined,
+  after: MqttSessionRecord | undefined,
+];
 
 /**
  * The change that a connect, a disconnect or a change of filters makes. Undefined if the entry is

@@ -1,7 +1,7 @@
 // The rules for deleting a user. A deleted user stays in the catalog as a disabled one, until an
 // admin frees the name.
-import type { ClientRecord } from '../mqtt/client-record.ts';
-import type { ClientRecords } from '../mqtt/client-records.ts';
+import type { MqttSessionRecord } from '../mqtt/client-record.ts';
+import type { MqttSessionRecords } from '../mqtt/client-records.ts';
 import type { GrantRecord, SessionRecord, UserRecord } from './catalog-record.ts';
 import type { GrantRecords, SessionRecords, UserRecords } from './named-records.ts';
 
@@ -9,7 +9,7 @@ interface Catalog {
   readonly users: UserRecords;
   readonly sessions: SessionRecords;
   readonly grants: GrantRecords;
-  readonly clients: ClientRecords;
+  readonly clients: MqttSessionRecords;
 }
 
 /** The record that keeps a deleted user's name reserved. It has no password and no quotas. */
@@ -44,6 +44,6 @@ export function accessRecordsOf(
   return [...sessions.of(user), ...ended];
 }
 
-export function clientsOf({ clients }: Catalog, user: string): ClientRecord[] {
+export function clientsOf({ clients }: Catalog, user: string): MqttSessionRecord[] {
   return [...clients.values()].filter((client) => client.user === user);
 }

@@ -185,12 +185,12 @@ test('kept ids do not count as jobs, are measured, and go with their queue', () 
   finishJob(leader);
   assert.is(outcomeOf(leader.send({ dedupId: 'b' })), 'stored');
   leader.settle(leader.receive(1), ack);
-  assert.is(leader.group.uniqueIds?.count, 0);
+  assert.is(leader.group.uniqueJobIds?.count, 0);
 
   const size = { ...emptyStateSize };
   addStateSize(size, leader.state);
   assert.is(size.senders, 2);
-  assert.ok(size.packedBytes > leader.group.uniqueIds!.memoryBytes);
+  assert.ok(size.packedBytes > leader.group.uniqueJobIds!.memoryBytes);
 
   leader.checkpoint();
   leader.ask(applyOne({ type: 'remove', group: 1, catalogOffset: 9, by: 'u' }));

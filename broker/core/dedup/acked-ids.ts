@@ -4,7 +4,7 @@
 // ones. A dedup window cannot serve it: the history may be trimmed early, and the parent would then
 // get a duplicate without a result at every attempt.
 //
-// An ack moves the job's dedup id from `UniqueIds` to `KeptIds`, together with the log offset of
+// An ack moves the job's dedup id from `UniqueJobIds` to `KeptIds`, together with the log offset of
 // the ack. Each replica has the same table, but its own start of history: a snapshot has none.
 // The leader therefore checks at each send that it can still read the result (unique-jobs.ts).
 // This check also lets the table drop stale ids in small steps, because a trim may end a million.
@@ -15,7 +15,7 @@ import type { IEarlyTrim, ISettled } from '../../../proto/log/log-messages.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { CheckpointBlocks } from '../packed/checkpoint-blocks.ts';
 import type { TableBlock, TableRow } from '../packed/sorted-table.ts';
-import { hashOf, IdTable, idIn } from './id-table.ts';
+import { hashOf, IdHashTable, idIn } from './id-table.ts';
 import { senderIn } from './unique-ids.ts';
 
 /** The first key under which a checkpoint stores blocks of kept ids: above queue ids. */
@@ -78,7 +78,7 @@ export const keptIdsCutOf = ({ at, keptMs, isLowOnSpace }: IEarlyTrim): KeptIdsC
 export class KeptIds extends CheckpointBlocks {
   count = 0;
   /** The tables by queue id. Invariant: none is empty. */
-  readonly #tables = new Map<number, IdTable>();
+  readonly #tables = new Map<number, IdHashTable>();
   readonly #countMax: number;
 
   constructor(dirty: Set<number>, countMax: number = limits.keptIdsMax) {
@@ -107,7 +107,7 @@ export class KeptIds extends CheckpointBlocks {
     return this.#queues().filter((queue) => !isReadable(oldestOf(queue), below));
   }
 
-  /** Keeps the ids that an ack has freed. `freed` are rows of `UniqueIds`. */
+  /** Keeps the ids that an ack has freed. `freed` are rows of `UniqueJobIds`. */
   keep(freed: readonly TableRow[], ack: ISettled, ackOffset: number, trimmed: number): void {
     if (freed.length === 0) {
       return;
@@ -168,8 +168,8 @@ export class KeptIds extends CheckpointBlocks {
     }
   }
 
-  #createTable(queue: number, blocks?: readonly TableBlock[]): IdTable {
-    const table = new IdTable(rowWidth, this.observerOf(queue), blocks);
+  #createTable(queue: number, blocks?: readonly TableBlock[]): IdHashTable {
+    const table = new IdHashTable(rowWidth, this.observerOf(queue), blocks);
     this.#tables.set(queue, table);
     return table;
   }

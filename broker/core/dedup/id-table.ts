@@ -20,11 +20,11 @@ const keys: readonly SipKey[] = [
 
 export const hashOf = (text: string | null | undefined): TableRow => hashId(keys, 0, text ?? '');
 
-/** The three words of the id's hash in a row of an `IdTable`. */
+/** The three words of the id's hash in a row of an `IdHashTable`. */
 export const idIn = (row: TableRow): TableRow => row.slice(3, 6);
 
 /** A table whose rows can be found by their first value, the key, or by the hash of a dedup id. */
-export class IdTable {
+export class IdHashTable {
   readonly #rows: SortedTable;
   /** The first word of the id's hash, and the key. It is rebuilt at a start. */
   readonly #byId = new SortedTable(2);

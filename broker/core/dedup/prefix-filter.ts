@@ -35,7 +35,7 @@ function prefixTest(prefix: string): (row: TableRow) => boolean {
  * It has false positives, as a Bloom filter does. It is not stored: after a restart, every job is a
  * candidate until its id is learned again.
  */
-export class PrefixFilter {
+export class IdPrefixFilter {
   /** Rows of an offset and the words of a fingerprint. */
   readonly #rows = new SortedTable(1 + wordCount, 1);
 

@@ -1,8 +1,8 @@
 import type { IMessage, IRevivedJob } from '../../../proto/log/log-messages.ts';
 import { CheckpointBlocks } from '../packed/checkpoint-blocks.ts';
 import type { BlockObserver, TableBlock, TableRow } from '../packed/sorted-table.ts';
-import { hashOf, IdTable, idIn } from './id-table.ts';
-import { PrefixFilter } from './prefix-filter.ts';
+import { hashOf, IdHashTable, idIn } from './id-table.ts';
+import { IdPrefixFilter } from './prefix-filter.ts';
 
 /**
  * The first key under which a checkpoint stores blocks of unique ids: above queue ids, and below
@@ -27,7 +27,7 @@ export const jobOwnerOf = ({ jobOwner, publishedBy }: IMessage): string =>
 
 export const senderOf = (message: IMessage): string => hashOf(jobOwnerOf(message)).join();
 
-/** The three words of the sender's hash in a row of `UniqueIds`. */
+/** The three words of the sender's hash in a row of `UniqueJobIds`. */
 export const senderIn = (row: TableRow): TableRow => row.slice(6);
 
 const holderIn = (row: TableRow): UniqueIdHolder => ({
@@ -42,15 +42,15 @@ const holderIn = (row: TableRow): UniqueIdHolder => ({
  * state. An id has two holders only if a replacement found the earlier one leased. The replacement
  * waits for the end of that lease.
  */
-export class UniqueIds {
+export class UniqueJobIds {
   /** The messages that were unblocked by the last entry that ended messages of this queue. */
   unblocked: number[] = [];
-  readonly prefixes: PrefixFilter;
+  readonly prefixes: IdPrefixFilter;
   /**
    * Rows of offset, distance to `from`, size, three words of the id's hash, and three of the
    * sender's.
    */
-  readonly #rows: IdTable;
+  readonly #rows: IdHashTable;
   /** The rows of the freed ids, while `freedBy` runs. */
   #freed: TableRow[] | undefined;
   /**
@@ -60,8 +60,8 @@ export class UniqueIds {
   #newestFrom: number;
 
   constructor(observer: BlockObserver, blocks?: readonly TableBlock[]) {
-    this.#rows = new IdTable(rowWidth, observer, blocks);
-    this.prefixes = new PrefixFilter(this.#rows.keys());
+    this.#rows = new IdHashTable(rowWidth, observer, blocks);
+    this.prefixes = new IdPrefixFilter(this.#rows.keys());
     this.#newestFrom = (this.#rows.last?.[0] ?? -1) + 1;
   }
 
@@ -172,7 +172,7 @@ export class UniqueIds {
 
 interface IdsOwner {
   readonly id: number;
-  uniqueIds: UniqueIds | undefined;
+  uniqueJobIds: UniqueJobIds | undefined;
 }
 
 /** Manages the unique ids of a partition's queues, and their blocks in checkpoints. */
@@ -182,15 +182,15 @@ export class UniqueIdTables extends CheckpointBlocks {
   }
 
   /** The ids of a queue. The table is created at its first use. */
-  of(owner: IdsOwner): UniqueIds {
-    owner.uniqueIds ??= new UniqueIds(this.observerOf(owner.id));
-    return owner.uniqueIds;
+  of(owner: IdsOwner): UniqueJobIds {
+    owner.uniqueJobIds ??= new UniqueJobIds(this.observerOf(owner.id));
+    return owner.uniqueJobIds;
   }
 
   /** Gives restored queues their ids. Call it once all blocks are loaded. */
   attach(owners: ReadonlyMap<number, IdsOwner>): void {
     for (const [id, blocks] of this.byGroup()) {
-      owners.get(id)!.uniqueIds = new UniqueIds(this.observerOf(id), blocks);
+      owners.get(id)!.uniqueJobIds = new UniqueJobIds(this.observerOf(id), blocks);
     }
   }
 }

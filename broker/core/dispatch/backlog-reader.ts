@@ -1,7 +1,7 @@
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { OffsetIndex, OffsetRun } from '../groups/offset-index.ts';
 import { passedOverMax } from '../groups/order/delivery-lane.ts';
-import { type DeliveryCandidate, OffsetWindow } from './offset-window.ts';
+import { type DeliveryCandidate, NextOffsetsBuffer } from './offset-window.ts';
 
 /** The most message offsets that one read of the message index returns. */
 export const scanLimit = 1_000;
@@ -19,7 +19,7 @@ export class BacklogReader {
   #position: number;
   #returnedFrom = 0;
   readonly #released: DeliveryCandidate[] = [];
-  readonly #window = new OffsetWindow();
+  readonly #window = new NextOffsetsBuffer();
   /**
    * Where the stored index of message offsets ended when its scan began. The scan may miss blocks
    * stored since.

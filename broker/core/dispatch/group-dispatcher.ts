@@ -16,9 +16,9 @@ import { LeaseTable } from './leases/lease-table.ts';
 import type { LeaseClaim } from './leases/lease-token.ts';
 import { groupCapacity, keyCapacity } from './limits/delivery-limits.ts';
 import { MessagePicker } from './message-picker.ts';
-import { expiredAmong, pairWithRows, type ReadRow } from './message-rows.ts';
+import { decodePickedMessages, expiredAmong, type ReadRow } from './message-rows.ts';
 import type { DeliveryCandidate } from './offset-window.ts';
-import { ReceiveMemory } from './receive-memory.ts';
+import { ReceiveMemoryAllocator } from './receive-memory.ts';
 
 /** Counts the due messages without a lease. Unlike `ready`, this includes the postponed ones. */
 export function backlogOf(group: DeliveryGroup, leases: LeaseTable | undefined): number {
@@ -56,7 +56,7 @@ export class GroupDispatcher {
    */
   readonly ending = new Set<number>();
   readonly waiters = new HighChurnMap<number, WaitingConsumer>();
-  readonly receiveMemory: ReceiveMemory;
+  readonly receiveMemoryAllocator: ReceiveMemoryAllocator;
   /** Whether delivery waits while tokens of an earlier leader are compared with their messages. */
   isCheckingTokens = false;
   /**
@@ -80,7 +80,7 @@ export class GroupDispatcher {
     const act: ActionSink = (action) => this.#act(action);
     this.group = group;
     this.leases = new LeaseTable(group);
-    this.receiveMemory = new ReceiveMemory(this.waiters, act);
+    this.receiveMemoryAllocator = new ReceiveMemoryAllocator(this.waiters, act);
     this.#state = state;
     this.#picker = new MessagePicker(this, state.offsetIndex, act);
   }
@@ -241,9 +241,14 @@ export class GroupDispatcher {
    * Starts reading the picked messages for which consumers have memory, and puts the others back.
    */
   #readWithinMemory(picked: ChosenMessage[], inOrder: boolean, now: number): void {
-    if (!this.receiveMemory.isSmallRead(this.group, picked.length)) {
+    if (!this.receiveMemoryAllocator.isSmallRead(this.group, picked.length)) {
       const waiters = this.#picker.consumers(now);
-      const count = this.receiveMemory.reserveForRead(this.group, waiters, picked.length, now);
+      const count = this.receiveMemoryAllocator.reserveForRead(
+        this.group,
+        waiters,
+        picked.length,
+        now,
+      );
       const kept = count > 0 && this.#picker.readsAhead ? picked.length : count;
       for (const candidate of picked.splice(kept)) {
         this.#putBack(candidate);
@@ -311,7 +316,7 @@ export class GroupDispatcher {
     for (const candidate of unread) {
       this.#putBack(candidate);
     }
-    this.receiveMemory.endRead();
+    this.receiveMemoryAllocator.endRead();
   }
 
   /** Puts back the messages that a rule has taken over while they were read. */
@@ -356,7 +361,7 @@ export class GroupDispatcher {
     const allowed = taken.slice(0, groupCapacity(this, context, taken.every(passesHolds)));
     const sizes = allowed.map(({ message }) => messageSize(message));
 
-    const given = this.receiveMemory.share(
+    const given = this.receiveMemoryAllocator.share(
       this.#picker.receivers(now),
       sizes,
       now,
@@ -429,7 +434,7 @@ export class GroupDispatcher {
 
   /** Pairs picked messages with their rows, and removes the offsets that have no message. */
   #pair(picked: readonly ChosenMessage[], rows: readonly ReadRow[]) {
-    const paired = pairWithRows(this.group, picked, rows);
+    const paired = decodePickedMessages(this.group, picked, rows);
     for (const offset of paired.phantoms) {
       this.ending.add(offset);
       this.#act({ type: 'forgetPhantom', offset });

@@ -15,13 +15,13 @@ import { type GroupWithLeases, groupCapacity, keyCapacity } from './limits/deliv
 import { HoldBypassPicker } from './limits/hold-bypass-picker.ts';
 import { wholeGroup } from './limits/holds.ts';
 import type { DeliveryCandidate } from './offset-window.ts';
-import type { ReceiveMemory } from './receive-memory.ts';
+import type { ReceiveMemoryAllocator } from './receive-memory.ts';
 import { type Audience, Audiences } from './share-audiences.ts';
 
 /** A group with its consumers, as its dispatcher keeps them. */
 interface Served extends GroupWithLeases {
   readonly waiters: HighChurnMap<number, WaitingConsumer>;
-  readonly receiveMemory: ReceiveMemory;
+  readonly receiveMemoryAllocator: ReceiveMemoryAllocator;
   /** Whether a message is leased, or is about to end. */
   isTaken(offset: number): boolean;
 }
@@ -101,7 +101,7 @@ export class MessagePicker {
 
   /** The waiting consumers of the present audience. */
   consumers(now: number): WaitingConsumer[] {
-    const all = this.#served.receiveMemory.served(now);
+    const all = this.#served.receiveMemoryAllocator.served(now);
     const audience = this.#audience;
     return audience
       ? all.filter(({ hiddenRoutes }) => hiddenRoutes === audience.hiddenRoutes)
@@ -139,8 +139,8 @@ export class MessagePicker {
   }
 
   #demand(now: number): number {
-    const { waiters, receiveMemory } = this.#served;
-    const areAllServed = this.#audience === undefined && !receiveMemory.isKeeping(now);
+    const { waiters, receiveMemoryAllocator } = this.#served;
+    const areAllServed = this.#audience === undefined && !receiveMemoryAllocator.isKeeping(now);
 
     let demand = 0;
     for (const waiter of areAllServed ? waiters.values() : this.consumers(now)) {

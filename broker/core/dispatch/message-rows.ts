@@ -16,7 +16,7 @@ export interface ReadRow {
  * Pairs picked messages with the log entries read for them. `unread` has those beyond the read's
  * byte limit, and `phantoms` the requeued offsets that hold no message of the group.
  */
-export function pairWithRows(
+export function decodePickedMessages(
   group: DeliveryGroup,
   picked: readonly ChosenMessage[],
   rows: readonly ReadRow[],

@@ -1,9 +1,9 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { OffsetWindow } from './offset-window.ts';
+import { NextOffsetsBuffer } from './offset-window.ts';
 
 test('each message comes with the start of its interval', () => {
-  const window = new OffsetWindow();
+  const window = new NextOffsetsBuffer();
   window.add({ from: 3, offsets: [5, 6, 9] });
   assert.equal({ ...window.take() }, { offset: 5, from: 3 });
   assert.equal({ ...window.take() }, { offset: 6, from: 6 });
@@ -12,7 +12,7 @@ test('each message comes with the start of its interval', () => {
 });
 
 test('an added run follows the remaining offsets', () => {
-  const window = new OffsetWindow();
+  const window = new NextOffsetsBuffer();
   window.add({ from: 0, offsets: [2, 4] });
   window.add({ from: 5, offsets: [7] });
   assert.is(window.left, 3);
@@ -30,7 +30,7 @@ test('an added run follows the remaining offsets', () => {
 });
 
 test('an interval starts where its own run says, even if an ended message is missing before it', () => {
-  const window = new OffsetWindow();
+  const window = new NextOffsetsBuffer();
   window.add({ from: 0, offsets: [19] });
   window.add({ from: 26, offsets: [31] });
   window.take();
@@ -38,7 +38,7 @@ test('an interval starts where its own run says, even if an ended message is mis
 });
 
 test('an empty scan advances the end of the window, which never moves back', () => {
-  const window = new OffsetWindow();
+  const window = new NextOffsetsBuffer();
   window.add({ from: 0, offsets: [4] });
   window.nothingBelow(3);
   assert.is(window.end, 5);

@@ -21,7 +21,7 @@ class WindowCandidate implements DeliveryCandidate {
 }
 
 /** A buffer of the next message offsets of a group, read from its index in log order. */
-export class OffsetWindow {
+export class NextOffsetsBuffer {
   /**
    * Buffered batches of message offsets from the index. Kept apart, because consumed messages may
    * lie between two.

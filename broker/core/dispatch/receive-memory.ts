@@ -29,7 +29,7 @@ export const fixedReservation = (bytes: number): MemoryReservation => ({
  * Shares a group's messages among its waiting consumers, as far as their nodes have memory for
  * them. A consumer without memory for its first message is sent away to reserve it.
  */
-export class ReceiveMemory {
+export class ReceiveMemoryAllocator {
   readonly #waiters: HighChurnMap<number, WaitingConsumer>;
   readonly #act: ActionSink;
   /** The consumers that have reserved memory for the running read. */

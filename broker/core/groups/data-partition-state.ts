@@ -190,8 +190,8 @@ export class DataPartitionState implements StateMachine {
 
   #settle(offset: number, { settled, returned }: IEntry): void {
     const group = this.#group((settled ?? returned)!.group);
-    if (group.definition.keepAckedIds && group.uniqueIds && settled?.outcome === Outcome.ACKED) {
-      const freed = group.uniqueIds.freedBy(() => group.settle(settled, offset));
+    if (group.definition.keepAckedIds && group.uniqueJobIds && settled?.outcome === Outcome.ACKED) {
+      const freed = group.uniqueJobIds.freedBy(() => group.settle(settled, offset));
       this.keptIds.keep(freed, settled, offset, this.trimmed);
     } else if (settled) {
       group.settle(settled, offset);

@@ -12,7 +12,7 @@ import {
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { assert } from '../assert.ts';
 import type { KeptIdsCut } from '../dedup/acked-ids.ts';
-import type { UniqueIds } from '../dedup/unique-ids.ts';
+import type { UniqueJobIds } from '../dedup/unique-ids.ts';
 import type { MessageEndObserver } from '../log/prunable-entries.ts';
 import { EndedIntervals, IntervalSet } from '../packed/interval-set.ts';
 import { asEarlierRule, noRules, type PostponeRule } from '../postpone/postpone-rule.ts';
@@ -34,7 +34,7 @@ import {
   openParts,
 } from './miscount-repair.ts';
 import type { OrderIndex } from './order/order-index.ts';
-import { noneReclaimed, withTakeBack } from './reclaimed-messages.ts';
+import { noneTakenBack, withTakeBack } from './reclaimed-messages.ts';
 import type { StateSize } from './state-size.ts';
 
 /**
@@ -133,7 +133,7 @@ export class DeliveryGroup {
    * predate it.
    */
   redrivenAt = 0;
-  takeBackOutcome = noneReclaimed;
+  takeBackOutcome = noneTakenBack;
   /** The records of the group's incidents, oldest first. Only its first partition has them. */
   incidents = noIncidents;
   /**
@@ -151,7 +151,7 @@ export class DeliveryGroup {
    * The dedup ids of the live messages, with `dedupUntil: 'end'`. Undefined until a message has
    * one.
    */
-  uniqueIds: UniqueIds | undefined;
+  uniqueJobIds: UniqueJobIds | undefined;
   /** The latest trim that ended kept ids of this queue early. */
   keptIdsCut: KeptIdsCut | undefined;
   readonly settled: IntervalSet;
@@ -189,7 +189,7 @@ export class DeliveryGroup {
       size.packedBytes += this.settled.memoryBytes;
     }
     this.#sets.addSize(size);
-    size.packedBytes += (this.index?.memoryBytes ?? 0) + (this.uniqueIds?.memoryBytes ?? 0);
+    size.packedBytes += (this.index?.memoryBytes ?? 0) + (this.uniqueJobIds?.memoryBytes ?? 0);
   }
 
   get returned(): Readable<MessageStateTable> {
@@ -377,8 +377,8 @@ export class DeliveryGroup {
    */
   settle(entry: ISettled, entryOffset: number): void {
     const outcome = entry.outcome ?? Outcome.OUTCOME_UNSPECIFIED;
-    if (this.uniqueIds) {
-      this.uniqueIds.unblocked = [];
+    if (this.uniqueJobIds) {
+      this.uniqueJobIds.unblocked = [];
     }
 
     const live = liveAmountOf(this, entry);
@@ -418,7 +418,7 @@ export class DeliveryGroup {
   replace(replaced: IReplaced, entryOffset: number): void {
     const offset = replaced.offset ?? 0;
     const old =
-      replaced.isCorrected && this.isRetained(offset) ? replaced : this.uniqueIds?.get(offset);
+      replaced.isCorrected && this.isRetained(offset) ? replaced : this.uniqueJobIds?.get(offset);
     if (old === undefined) {
       return;
     }
@@ -624,7 +624,7 @@ export class DeliveryGroup {
     this.#sets.scheduled = undefined;
     this.#sets.retrying = undefined;
     this.index?.clear(this.dead.offsets());
-    this.uniqueIds?.clear();
+    this.uniqueJobIds?.clear();
 
     for (const [from, to] of this.#inLogOrder()) {
       this.#recordEnd(from, to, outcome);
@@ -673,7 +673,7 @@ export class DeliveryGroup {
   /** Releases all log entries of a deleted group for garbage collection. */
   end(): void {
     this.index?.clear();
-    this.uniqueIds?.clear();
+    this.uniqueJobIds?.clear();
     for (const set of [this.returned, this.scheduled, this.dead]) {
       for (const { offset } of set) {
         this.#observer.messageEnded(offset);
@@ -726,7 +726,7 @@ export class DeliveryGroup {
     const ownStart = Math.max(start, this.start);
     this.#sets.forgetDeadlines(ownStart, to);
     this.index?.end(ownStart, to, outcome === Outcome.DEAD);
-    this.uniqueIds?.end(start, to);
+    this.uniqueJobIds?.end(start, to);
 
     if (outcome === Outcome.DEAD) {
       this.#observer.movedToExceptions(start, to);
@@ -773,7 +773,7 @@ export class DeliveryGroup {
   #endStateRow(offset: number, outcome: number): void {
     this.#sets.forgetDeadlines(offset, offset + 1);
     this.index?.end(offset, offset + 1, outcome === Outcome.DEAD);
-    this.uniqueIds?.end(offset, offset + 1);
+    this.uniqueJobIds?.end(offset, offset + 1);
     if (outcome !== Outcome.DEAD) {
       this.#endMessage(offset, outcome);
     }

@@ -6,9 +6,9 @@ export const takenBackReason = 'taken_back';
 /**
  * The messages of a group that were taken back from a worker, each with the latest such attempt.
  */
-export type ReclaimedMessages = readonly ITakenBack[];
+export type TakenBackMessages = readonly ITakenBack[];
 
-export const noneReclaimed: ReclaimedMessages = [];
+export const noneTakenBack: TakenBackMessages = [];
 
 type Failure = Pick<IReturnedMessage, 'offset' | 'attempts' | 'reason'>;
 
@@ -17,10 +17,10 @@ type Failure = Pick<IReturnedMessage, 'offset' | 'attempts' | 'reason'>;
  * are then forgotten.
  */
 export function withTakeBack(
-  known: ReclaimedMessages,
+  known: TakenBackMessages,
   failures: readonly Failure[] | null | undefined,
   group: { isRetained(offset: number): boolean },
-): ReclaimedMessages {
+): TakenBackMessages {
   // The entry of a take-back has one message.
   const [{ offset, attempts, reason } = {}] = failures ?? [];
   if (reason !== takenBackReason) {
@@ -28,10 +28,10 @@ export function withTakeBack(
   }
   const others = known.filter((one) => one.offset !== offset && group.isRetained(one.offset ?? 0));
   // A redrive restarts the attempts, so an earlier take-back may have the higher number.
-  const attempt = Math.max(attempts ?? 0, lastReclaimedAttempt(known, offset ?? 0));
+  const attempt = Math.max(attempts ?? 0, lastTakenBackAttempt(known, offset ?? 0));
   return [...others, { offset: offset ?? 0, attempt }];
 }
 
 /** The attempt up to which no ended lease may settle a message. 0 if it was never taken back. */
-export const lastReclaimedAttempt = (known: ReclaimedMessages, offset: number): number =>
+export const lastTakenBackAttempt = (known: TakenBackMessages, offset: number): number =>
   known.find((one) => one.offset === offset)?.attempt ?? 0;

@@ -13,7 +13,7 @@ export interface HistoryLimits {
 }
 
 /** Samples the size and age of a topic's messages, to find the offset at which to trim them. */
-export class HistorySampler {
+export class RetentionSampler {
   /**
    * The log growth between two sampled trim points. Should be a small fraction of the retention
    * limit.

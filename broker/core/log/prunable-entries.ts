@@ -1,5 +1,5 @@
 import { IntervalSet } from '../packed/interval-set.ts';
-import { ReleasedRanges } from './released-ranges.ts';
+import { ReleasedTopicRanges } from './released-ranges.ts';
 
 /** Learns which log entries a group no longer needs, so that they can be deleted from the store. */
 export interface MessageEndObserver {
@@ -77,7 +77,7 @@ export class PrunableEntries implements MessageEndObserver {
    * The offsets of the releases that `sharedEnded` counts. A sweep reads no others, unless that
    * count is infinite.
    */
-  readonly released = new ReleasedRanges();
+  readonly released = new ReleasedTopicRanges();
   /**
    * The number of topic messages that the last garbage sweep kept because they were still needed.
    */

@@ -1,9 +1,9 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ReleasedRanges } from './released-ranges.ts';
+import { ReleasedTopicRanges } from './released-ranges.ts';
 
 test('overlapping releases are taken once, in order', () => {
-  const released = new ReleasedRanges();
+  const released = new ReleasedTopicRanges();
   released.add(1_000, 1_001);
   released.add(3, 70);
   released.add(100, 130);
@@ -15,7 +15,7 @@ test('overlapping releases are taken once, in order', () => {
 });
 
 test('many scattered releases take a limited number of ranges, which cover them all', () => {
-  const released = new ReleasedRanges();
+  const released = new ReleasedTopicRanges();
   const offsets = Array.from({ length: 5_000 }, (_, index) => ((index * 7_919) % 5_003) ** 2 * 50);
   for (const offset of offsets) {
     released.add(offset, offset + 1);

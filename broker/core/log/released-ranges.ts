@@ -14,7 +14,7 @@ const rangesMax = 2_048;
  * The parts of a log in which topic messages were released. They may overlap, and may cover more
  * than was added.
  */
-export class ReleasedRanges {
+export class ReleasedTopicRanges {
   #ranges: OffsetRange[] = [];
 
   add(from: number, to: number): void {

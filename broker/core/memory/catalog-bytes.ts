@@ -11,7 +11,7 @@ import {
   type TopicRecord,
   topicRecordOf,
 } from '../catalog/catalog-record.ts';
-import type { ClientRecord, SessionFilter } from '../mqtt/client-record.ts';
+import type { MqttSessionRecord, SessionFilter } from '../mqtt/client-record.ts';
 import { partitionsOfRoute } from '../mqtt/client-records.ts';
 import { filterBytes } from '../routing/filter-trie.ts';
 import { hostingPartitionsOf } from '../routing/hosting-partitions.ts';
@@ -42,7 +42,7 @@ export function sessionFilterBytes(catalog: Catalog, { filter, routes }: Session
 
 export function sessionBytes(
   catalog: Catalog,
-  { name, will, filters, partitions }: ClientRecord,
+  { name, will, filters, partitions }: MqttSessionRecord,
 ): number {
   const texts = [
     name,

@@ -4,12 +4,12 @@ import { Entry, type IEntry } from '../../../proto/log/log-messages.ts';
 import {
   afterConnect,
   afterDisconnect,
-  type ClientRecord,
   changedFilters,
-  clientRecordOf,
   clientState,
   filterOf,
   hasExpired,
+  type MqttSessionRecord,
+  mqttSessionRecordOf,
   owesWill,
 } from './client-record.ts';
 
@@ -27,7 +27,7 @@ const will = { name: 'lamp/state', payload: Uint8Array.of(7), qos: 1 };
 const filter = (text: string, qos = 1) => filterOf({ filter: text, qos, routes: [text] });
 
 /** A session with one filter. Its client connected at offset 10 and time 0. */
-function online(changes: Connection = {}): ClientRecord {
+function online(changes: Connection = {}): MqttSessionRecord {
   const record = afterConnect(undefined, { ...connection, ...changes }, 10, 0);
   return { ...record, filters: [filter('t/#')], version: 11, partitions: [3] };
 }
@@ -36,10 +36,10 @@ function online(changes: Connection = {}): ClientRecord {
 const offline = (changes: Connection = {}) => afterDisconnect(online(changes), {}, 100)!;
 
 /** Connects through another node, at offset 20. */
-const reconnect = (known: ClientRecord, now: number, changes: Connection = {}) =>
+const reconnect = (known: MqttSessionRecord, now: number, changes: Connection = {}) =>
   afterConnect(known, { ...connection, node: 'n2', process: 'p2', ...changes }, 20, now);
 
-const stateOf = ({ id, epoch, isConnected, isWillDue }: ClientRecord) => ({
+const stateOf = ({ id, epoch, isConnected, isWillDue }: MqttSessionRecord) => ({
   id,
   epoch,
   isConnected,
@@ -97,7 +97,7 @@ test('a session without an expiry ends with its connection', () => {
 });
 
 test('a disconnect may lengthen the expiry, and a late one may only shorten it', () => {
-  const expiryAfter = (known: ClientRecord, expiryMs: number) =>
+  const expiryAfter = (known: MqttSessionRecord, expiryMs: number) =>
     afterDisconnect(known, { setsExpiry: true, expiryMs }, 200)?.expiryMs;
   assert.is(expiryAfter(online(), 9_000), 9_000);
   assert.equal([expiryAfter(offline(), 9_000), expiryAfter(offline(), 500)], [1_000, 500]);
@@ -174,7 +174,7 @@ test('a checkpoint keeps a session with its filters and its will', () => {
     offline({ will }),
   ]) {
     const stored = Entry.decode(Entry.encode({ clientState: clientState(record) }).finish());
-    assert.equal(clientRecordOf(stored.clientState!, record.id), record);
+    assert.equal(mqttSessionRecordOf(stored.clientState!, record.id), record);
   }
 });
 

@@ -22,7 +22,7 @@ export interface SessionFilter {
 type Will = ReturnType<typeof willOf>;
 
 /** An MQTT session that is persistent or has a will. */
-export interface ClientRecord {
+export interface MqttSessionRecord {
   readonly kind: 'client';
   /** The MQTT session's id: the offset of its creation in the catalog. */
   readonly id: number;
@@ -80,7 +80,7 @@ export function splitName(name: string): [user: string, client: string] {
   return [name.slice(0, slash), name.slice(slash + 1)];
 }
 
-export function clientRecordOf(state: Fields<'clientState'>, id: number): ClientRecord {
+export function mqttSessionRecordOf(state: Fields<'clientState'>, id: number): MqttSessionRecord {
   return {
     kind: 'client',
     id,
@@ -95,7 +95,7 @@ export function clientRecordOf(state: Fields<'clientState'>, id: number): Client
   };
 }
 
-export function clientState(record: ClientRecord): Fields<'clientState'> {
+export function clientState(record: MqttSessionRecord): Fields<'clientState'> {
   const connection = { ...record, will: record.will ?? null };
   return {
     ...record,
@@ -164,7 +164,7 @@ export function filterOf({
 }
 
 export function hasExpired(
-  { isConnected, changedAt, expiryMs }: ClientRecord,
+  { isConnected, changedAt, expiryMs }: MqttSessionRecord,
   now: number,
 ): boolean {
   return !isConnected && (expiryMs === 0 || now >= changedAt + expiryMs);
@@ -174,7 +174,7 @@ export function hasExpired(
  * Whether a disconnected client's will must be published: its delay has passed, or its session has
  * ended.
  */
-export function owesWill(record: ClientRecord, now: number): boolean {
+export function owesWill(record: MqttSessionRecord, now: number): boolean {
   const { will, isConnected, isWillDue, changedAt } = record;
   if (will === undefined || isConnected) {
     return false;
@@ -188,12 +188,12 @@ export function owesWill(record: ClientRecord, now: number): boolean {
  * the connect again.
  */
 export function afterConnect(
-  known: ClientRecord | undefined,
+  known: MqttSessionRecord | undefined,
   entry: Fields<'clientAttached'>,
   offset: number,
   now: number,
-): ClientRecord {
-  const fresh = clientRecordOf(
+): MqttSessionRecord {
+  const fresh = mqttSessionRecordOf(
     { connection: entry, epoch: offset, isConnected: true, changedAt: now },
     offset,
   );
@@ -220,10 +220,10 @@ export function afterConnect(
  * disconnect may be logged again later, to make a delayed will due or to end an expired session.
  */
 export function afterDisconnect(
-  known: ClientRecord,
+  known: MqttSessionRecord,
   entry: Fields<'clientDetached'>,
   now: number,
-): ClientRecord | undefined {
+): MqttSessionRecord | undefined {
   const wanted = entry.setsExpiry ? (entry.expiryMs ?? 0) : known.expiryMs;
   const record = {
     ...known,

@@ -2,10 +2,10 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
 import { partitionOfTopicMessage } from '../../../proto/log/partition-hash.ts';
-import { type ClientRecord, clientRecordOf, filterOf } from './client-record.ts';
+import { filterOf, type MqttSessionRecord, mqttSessionRecordOf } from './client-record.ts';
 import {
-  ClientRecords,
   collectsFrom,
+  MqttSessionRecords,
   partitionsOfRoute,
   withNeededPartitions,
 } from './client-records.ts';
@@ -15,19 +15,23 @@ const filters = (...routes: string[]) =>
 const atQos0 = [filterOf({ filter: '#' })];
 const topology = { cluster: { partitions: 8 }, topics: new Map([['wide', { partitions: 3 }]]) };
 
-function session(client: string, ...routes: string[]): ClientRecord {
-  return clientRecordOf({ connection: { user: 'ana', client }, filters: filters(...routes) }, 1);
+function session(client: string, ...routes: string[]): MqttSessionRecord {
+  return mqttSessionRecordOf(
+    { connection: { user: 'ana', client }, filters: filters(...routes) },
+    1,
+  );
 }
 
-function withWildcardSessions(count: number): ClientRecords {
-  const records = new ClientRecords();
+function withWildcardSessions(count: number): MqttSessionRecords {
+  const records = new MqttSessionRecords();
   for (let client = 0; client < count; client++) {
     records.set(session(`${client}`, '#', '*/a'));
   }
   return records;
 }
 
-const refusesWildcard = (records: ClientRecords) => records.exceedsWildcards([], filters('*/a'));
+const refusesWildcard = (records: MqttSessionRecords) =>
+  records.exceedsWildcards([], filters('*/a'));
 
 test('a filter with a leading wildcard is refused once the limit of such sessions is reached', () => {
   const records = withWildcardSessions(limits.wildcardSessionsMax - 1);
@@ -46,7 +50,7 @@ test('the wildcard limit does not apply to one topic, to QoS 0, or to a session 
 });
 
 test('a wildcard session that unsubscribes or ends frees capacity for another', () => {
-  const changes: ((records: ClientRecords) => void)[] = [
+  const changes: ((records: MqttSessionRecords) => void)[] = [
     (records) => records.set(session('0', 't/#')),
     (records) => records.delete(session('0')),
     (records) => records.clear(),

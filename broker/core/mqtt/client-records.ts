@@ -3,13 +3,13 @@ import { partitionsOfTopic } from '../../../proto/log/partition-hash.ts';
 import { NamedRecords } from '../catalog/named-records.ts';
 import { ByteTally } from '../memory/memory-budget.ts';
 import { topicOfFilter } from '../routing/topic-filter.ts';
-import type { ClientRecord, SessionFilter } from './client-record.ts';
+import type { MqttSessionRecord, SessionFilter } from './client-record.ts';
 
 /**
  * All stored MQTT sessions by `user/client`. It also counts the sessions with a leading wildcard,
  * to enforce their limit.
  */
-export class ClientRecords extends NamedRecords<ClientRecord> {
+export class MqttSessionRecords extends NamedRecords<MqttSessionRecord> {
   /** The number of each user's sessions. */
   #all = new ByteTally();
   /**
@@ -39,13 +39,13 @@ export class ClientRecords extends NamedRecords<ClientRecord> {
     return collectsFrom(after, undefined) && !collectsFrom(before, undefined);
   }
 
-  override set(record: ClientRecord): void {
+  override set(record: MqttSessionRecord): void {
     this.#count(this.get(record.name), -1);
     this.#count(record, 1);
     super.set(record);
   }
 
-  override delete(record: ClientRecord): void {
+  override delete(record: MqttSessionRecord): void {
     this.#count(this.get(record.name), -1);
     super.delete(record);
   }
@@ -56,7 +56,7 @@ export class ClientRecords extends NamedRecords<ClientRecord> {
     this.#wildcards = new ByteTally();
   }
 
-  #count(record: ClientRecord | undefined, sign: 1 | -1): void {
+  #count(record: MqttSessionRecord | undefined, sign: 1 | -1): void {
     if (record === undefined) {
       return;
     }
@@ -119,10 +119,10 @@ export function isPartitionOfRoute(
  */
 export function withNeededPartitions(
   topology: TopicTopology,
-  record: ClientRecord,
+  record: MqttSessionRecord,
   filters: readonly SessionFilter[],
   version: number,
-): ClientRecord {
+): MqttSessionRecord {
   const needed = filters.flatMap(({ routes }) =>
     routes.flatMap((route) => partitionsOfRoute(topology, route)),
   );

@@ -217,7 +217,7 @@ export class DueMessages extends LeaderPart {
    */
   #unblock(id: number): void {
     const group = this.leader.state.groups.get(id);
-    for (const offset of group?.uniqueIds?.unblocked ?? []) {
+    for (const offset of group?.uniqueJobIds?.unblocked ?? []) {
       const at = group!.scheduled.get(offset)?.at;
       if (at !== undefined) {
         this.#add(at, id, offset);
@@ -230,13 +230,13 @@ export class DueMessages extends LeaderPart {
       for (const { offset, at } of group.scheduled) {
         this.#add(at, group.id, offset);
       }
-      if (group.uniqueIds === undefined) {
+      if (group.uniqueJobIds === undefined) {
         continue;
       }
       // The previous leader may have ended between a job's failure and the entry that drops it for
       // its replacement.
       for (const { offset } of group.retrying) {
-        if (group.uniqueIds.successorOf(offset) !== undefined) {
+        if (group.uniqueJobIds.successorOf(offset) !== undefined) {
           this.leader.deferDrop(group.id, offset);
         }
       }
@@ -452,8 +452,8 @@ export class DueMessages extends LeaderPart {
 }
 
 /** Whether a message waits for an earlier one with its unique id. It has no timer meanwhile. */
-const isBehind = ({ uniqueIds }: DeliveryGroup, offset: number) =>
-  uniqueIds?.blockerOf(offset) !== undefined;
+const isBehind = ({ uniqueJobIds }: DeliveryGroup, offset: number) =>
+  uniqueJobIds?.blockerOf(offset) !== undefined;
 
 /**
  * The offsets that a retry examines. Delayed messages join their keys by due time, so they are

@@ -2,13 +2,13 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import { GroupLocks, type WaitingRequest } from './group-locks.ts';
-import { PendingOperations } from './pending-operations.ts';
+import { CommitWaiters } from './pending-operations.ts';
 import { OneQueueLeader } from './test/one-queue-leader.ts';
 
 function createLocks() {
   const { group, state } = new OneQueueLeader();
   const dispatcher = new GroupDispatcher(group, state);
-  const pending = new PendingOperations(() => {});
+  const pending = new CommitWaiters(() => {});
   const unlocked: number[] = [];
   const locks = new GroupLocks(pending, (one) => unlocked.push(one.group.id));
   return { group, dispatcher, pending, locks, unlocked };

@@ -18,7 +18,7 @@
 import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { InputOf } from './partition-input.ts';
-import type { PendingOperations } from './pending-operations.ts';
+import type { CommitWaiters } from './pending-operations.ts';
 
 /** One reason why a group is locked. It names the messages that its entry takes from consumers. */
 interface Hold {
@@ -55,7 +55,7 @@ export type WaitingRequest = Waiting[LockQueueName][number];
 
 /** Owns the locks of a leader's groups, the reasons for them, and the requests that wait. */
 export class GroupLocks {
-  readonly #pending: PendingOperations;
+  readonly #pending: CommitWaiters;
   readonly #onUnlocked: (dispatcher: GroupDispatcher) => void;
   /** The holds of each locked group, by its id. */
   readonly #held = new Map<number, readonly Hold[]>();
@@ -64,7 +64,7 @@ export class GroupLocks {
   readonly #waiting: Waiting = { definitions: [], operations: [], publishes: [] };
   #isHandingOver = false;
 
-  constructor(pending: PendingOperations, onUnlocked: (dispatcher: GroupDispatcher) => void) {
+  constructor(pending: CommitWaiters, onUnlocked: (dispatcher: GroupDispatcher) => void) {
     this.#pending = pending;
     this.#onUnlocked = onUnlocked;
   }

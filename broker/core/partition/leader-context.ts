@@ -34,9 +34,9 @@ import { GroupLocks } from './group-locks.ts';
 import { FailureStreaks } from './leases/failure-streaks.ts';
 import { BacklogLimits } from './overflow/backlog-limits.ts';
 import type { PartitionEffect, ReadRequester, ReplyValue } from './partition-input.ts';
-import { PendingOperations } from './pending-operations.ts';
+import { CommitWaiters } from './pending-operations.ts';
 import { DebounceDeadlines } from './publish/debounce-deadlines.ts';
-import { RowReads } from './row-reads.ts';
+import { EntryReadQueue } from './row-reads.ts';
 import {
   expiredEntry,
   type PostponedMessage,
@@ -104,7 +104,7 @@ export class LeaderContext implements DispatchContext {
    */
   readonly leaderEpoch: number;
   readonly dispatchers = new Map<number, GroupDispatcher>();
-  readonly pending = new PendingOperations((id, value) => this.reply(id, value));
+  readonly pending = new CommitWaiters((id, value) => this.reply(id, value));
   readonly locks = new GroupLocks(this.pending, (dispatcher) => this.wake(dispatcher));
   readonly sliceMax: number;
   /**
@@ -119,7 +119,9 @@ export class LeaderContext implements DispatchContext {
   readonly featureLevel: () => number;
   readonly watchers: BacklogWatchers;
   readonly limited: BacklogLimits;
-  readonly rowReads = new RowReads((group, offsets) => this.rows(group, offsets, false, 'leader'));
+  readonly entryReadQueue = new EntryReadQueue((group, offsets) =>
+    this.rows(group, offsets, false, 'leader'),
+  );
   readonly failureStreaks = new FailureStreaks();
   readonly debounceDeadlines = new DebounceDeadlines();
   readonly attempts = new AttemptHistory();
@@ -278,7 +280,7 @@ export class LeaderContext implements DispatchContext {
         this.dropIfReplaced(dispatcher, offset);
       }
     };
-    if (group.uniqueIds) {
+    if (group.uniqueJobIds) {
       this.pending.add(entryOffset, dropReplaced, () => {});
     }
     return entryOffset;
@@ -321,7 +323,7 @@ export class LeaderContext implements DispatchContext {
    */
   dropIfReplaced(dispatcher: GroupDispatcher, offset: number): void {
     const { group } = dispatcher;
-    const successor = group.uniqueIds?.successorOf(offset);
+    const successor = group.uniqueJobIds?.successorOf(offset);
     // An uncommitted entry may be ending the successor. Then no job would be left.
     if (successor === undefined || dispatcher.isTaken(successor) || dispatcher.isTaken(offset)) {
       return;
@@ -335,7 +337,7 @@ export class LeaderContext implements DispatchContext {
       return;
     }
 
-    const holder = group.uniqueIds!.get(offset)!;
+    const holder = group.uniqueJobIds!.get(offset)!;
     const messages = [{ ...holder, isReturned: !group.isWaitingInOrder(offset) }];
     const entry = settledEntry(group.id, Outcome.DROPPED_CANCELLED, messages, '');
     this.endUnleased(dispatcher, messages, entry);

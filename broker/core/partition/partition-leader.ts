@@ -25,7 +25,7 @@ import { MessageExpiry } from './expiry/message-expiry.ts';
 import { TopicRetention } from './expiry/topic-retention.ts';
 import { FeedNotifier } from './feed-notifier.ts';
 import type { LockQueueName } from './group-locks.ts';
-import { HoldManager } from './holds/hold-manager.ts';
+import { HoldHandler } from './holds/hold-manager.ts';
 import { InboxOperations } from './inbox-operations.ts';
 import { LeaderContext, type PartitionLimits } from './leader-context.ts';
 import type { LeaderPart } from './leader-part.ts';
@@ -64,7 +64,7 @@ function createParts(
   const seeking = new SeekHandler(leader);
   const dueMessages = new DueMessages(leader);
   const staging = new Stager(leader, dueMessages);
-  const holding = new HoldManager(leader, dueMessages);
+  const holding = new HoldHandler(leader, dueMessages);
   const deadExpiry = new DeadLetterExpiry(leader);
   const counting = new TrafficCounter(leader, holding, deadExpiry);
   const publishing = new PublishHandler(leader, overflow, inboxes, counting);
@@ -246,7 +246,7 @@ export class PartitionLeader {
     for (const part of this.#allParts) {
       part.stepDown();
     }
-    this.#leader.rowReads.stepDown();
+    this.#leader.entryReadQueue.stepDown();
 
     // Reads are dropped, because nobody would take their results.
     const effects = this.#leader.takeEffects();
@@ -402,7 +402,7 @@ export class PartitionLeader {
   }
 
   #ownRowsRead(input: InputOf<'rowsRead'>): void {
-    this.#leader.rowReads.rowsRead(input);
+    this.#leader.entryReadQueue.rowsRead(input);
     this.#continue();
   }
 

@@ -22,7 +22,7 @@ export interface PlainResponse {
 }
 
 /** Callbacks that wait for entries to be committed, in log order. */
-export class PendingOperations {
+export class CommitWaiters {
   readonly #reply: (id: number, value: ReplyValue) => void;
   readonly #pending: Pending[] = [];
   /** The index of the first callback that still waits. The earlier ones have run. */

@@ -61,7 +61,7 @@ export class ReceiveHandler extends LeaderPart {
     this.leader.gates
       .get(group.id)
       ?.throughput.asked(waiter.max, dispatcher.waiters.size, this.leader.now);
-    dispatcher.receiveMemory.add(waiter);
+    dispatcher.receiveMemoryAllocator.add(waiter);
     runDispatcher(this.leader, dispatcher);
 
     // A request without a wait gets a response at once, unless a read is running for it.
@@ -148,9 +148,11 @@ export class ReceiveHandler extends LeaderPart {
   }
 
   #mayDeliverSoon(dispatcher: GroupDispatcher): boolean {
-    const { isReading, receiveMemory, group } = dispatcher;
+    const { isReading, receiveMemoryAllocator, group } = dispatcher;
     return (
-      isReading || receiveMemory.isKeeping(this.leader.now) || this.#staging.isUnderWay(group.id)
+      isReading ||
+      receiveMemoryAllocator.isKeeping(this.leader.now) ||
+      this.#staging.isUnderWay(group.id)
     );
   }
 

@@ -1,7 +1,7 @@
 import { Entry, type IEntry } from '../../../proto/log/log-messages.ts';
 import type { InputOf } from './partition-input.ts';
 
-export interface RowRead<T> {
+export interface EntryRead<T> {
   /** The offsets of the entries, ascending. There must be at least one. */
   readonly offsets: readonly number[];
   /** Takes from an entry what the caller needs, so that no payload stays in memory. */
@@ -12,7 +12,7 @@ export interface RowRead<T> {
   readonly aborted?: () => void;
 }
 
-interface OpenRead<T = unknown> extends RowRead<T> {
+interface OpenRead<T = unknown> extends EntryRead<T> {
   offsets: readonly number[];
   readonly found: Map<number, T>;
 }
@@ -21,7 +21,7 @@ interface OpenRead<T = unknown> extends RowRead<T> {
  * Reads committed entries for decisions that need more than the partition state knows. Each group
  * has one read at a time.
  */
-export class RowReads {
+export class EntryReadQueue {
   readonly #ask: (group: number, offsets: readonly number[]) => void;
   /** The reads of each group, in order. The first one runs. */
   readonly #open = new Map<number, OpenRead[]>();
@@ -30,7 +30,7 @@ export class RowReads {
     this.#ask = ask;
   }
 
-  read<T>(group: number, read: RowRead<T>): void {
+  read<T>(group: number, read: EntryRead<T>): void {
     const reads = this.#open.get(group) ?? [];
     this.#open.set(group, reads);
     reads.push({ ...read, found: new Map() } as OpenRead);

@@ -1,5 +1,5 @@
 import type { LeaseTable } from '../dispatch/leases/lease-table.ts';
-import { firstOf } from '../first-items.ts';
+import { takeFirst } from '../first-items.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { ChoiceContext, ChosenMessage } from '../groups/order/delivery-lane.ts';
 import { hasConditions } from './postpone-rule.ts';
@@ -119,7 +119,7 @@ export class AdmissionGate {
     // In an ordered queue, the next messages of a key need no further entry.
     const depth = Math.floor(stagedAhead / firsts.length);
     const ordered = firsts.flatMap(({ offset, turn }) => {
-      const line = firstOf(index!.order.lineOf(turn!.key), depth);
+      const line = takeFirst(index!.order.lineOf(turn!.key), depth);
       return [offset, ...line.filter((other) => this.#group.ruleIdAt(other) === ruleId)];
     });
 

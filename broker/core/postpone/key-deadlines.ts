@@ -16,7 +16,7 @@ const spareRows = 1_000;
  * messages behind which none expires sooner. Their times ascend within a key, and the first row
  * from any position on has the earliest.
  */
-export class KeyDeadlines {
+export class KeyExpiryTimes {
   readonly #group: DeliveryGroup;
   /** Columns: key hash, round, offset, expiry time. */
   readonly #rows = new SortedTable(4, 3);

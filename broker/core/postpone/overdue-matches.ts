@@ -30,7 +30,7 @@ const sampleSize = 256;
 type IsFree = (offset: number) => boolean;
 
 /** The offsets of overdue messages for which `isFree` is true. Some may be listed twice. */
-export function overdueMatches(
+export function overdueMessages(
   leader: LeaderContext,
   group: DeliveryGroup,
   isFree: IsFree,

@@ -11,7 +11,7 @@ import { LeaderPart } from '../partition/leader-part.ts';
 import type { InputOf } from '../partition/partition-input.ts';
 import type { PostponedMessage } from '../partition/settle-entries.ts';
 import { dueTimeUnder, SlotAllocator } from './due-times.ts';
-import { KeyDeadlines, mayHaveJoinedLate } from './key-deadlines.ts';
+import { KeyExpiryTimes, mayHaveJoinedLate } from './key-deadlines.ts';
 import {
   type CheckedMessage,
   hasWaited,
@@ -89,7 +89,7 @@ export class Postponer extends LeaderPart {
   readonly #scheduledMax: number;
   /** The rules by the id of their group. */
   readonly #rules = new Map<number, RunningRule>();
-  readonly #keys = new WeakMap<DeliveryGroup, KeyDeadlines>();
+  readonly #keys = new WeakMap<DeliveryGroup, KeyExpiryTimes>();
   /** The rules whose sweep may have work. */
   readonly #awake = new Set<RunningRule>();
   /**
@@ -213,8 +213,8 @@ export class Postponer extends LeaderPart {
     this.#awake.add(running);
   }
 
-  #keysOf(group: DeliveryGroup): KeyDeadlines {
-    const keys = this.#keys.get(group) ?? new KeyDeadlines(group);
+  #keysOf(group: DeliveryGroup): KeyExpiryTimes {
+    const keys = this.#keys.get(group) ?? new KeyExpiryTimes(group);
     this.#keys.set(group, keys);
     return keys;
   }

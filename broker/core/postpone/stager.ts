@@ -6,7 +6,7 @@ import type { LeaderContext } from '../partition/leader-context.ts';
 import { LeaderPart } from '../partition/leader-part.ts';
 import { AdmissionGate, stagedAhead } from './admission-gate.ts';
 import { canAwaitSlot, halfwayToExpiry } from './due-times.ts';
-import { overdueMatches } from './overdue-matches.ts';
+import { overdueMessages } from './overdue-matches.ts';
 import { followsTtl } from './postpone-rule.ts';
 import { postponedAt, ruleById, waitingUnder } from './postponed-messages.ts';
 import type { RuleConditions } from './rule-conditions.ts';
@@ -233,7 +233,7 @@ export class Stager extends LeaderPart {
       hurried.get(offset)!.at <= leader.now ? 'due' : 'later',
     );
     const isFree = (offset: number) => this.#due.isFree(group, offset);
-    const overdue = this.#batchOf(group, [...due, ...overdueMatches(leader, group, isFree)]);
+    const overdue = this.#batchOf(group, [...due, ...overdueMessages(leader, group, isFree)]);
     if (overdue.length > 0) {
       this.#due.appendDue({ group: group.id, offsets: overdue });
     }

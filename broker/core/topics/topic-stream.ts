@@ -6,7 +6,7 @@ import {
 } from '../../../proto/options.ts';
 import { assert } from '../assert.ts';
 import { type DefinitionIdentity, identityOf } from '../groups/group-definition.ts';
-import { type HistoryLimits, HistorySampler } from '../log/history-sampler.ts';
+import { type HistoryLimits, RetentionSampler } from '../log/history-sampler.ts';
 import { UnorderedTimeRanges } from './unordered-time-ranges.ts';
 
 export interface TopicDefinition
@@ -50,7 +50,7 @@ export class TopicStream {
    */
   isSealed = false;
   readonly unorderedTimeRanges = new UnorderedTimeRanges();
-  readonly #span = new HistorySampler();
+  readonly #span = new RetentionSampler();
   #newestAt = 0;
 
   constructor(definition: TopicDefinition) {

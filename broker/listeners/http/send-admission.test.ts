@@ -3,7 +3,7 @@ import type { Socket } from 'node:net';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { packedBatchType } from '../../../proto/calls/packed-batch.ts';
-import { Connectors } from '../../../tui/client/connections/connectors.ts';
+import { AdaptiveTimeoutConnectors } from '../../../tui/client/connections/connectors.ts';
 import { upgradeToWebSocket } from '../../../tui/client/connections/websocket-upgrade.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { AdmissionQueues } from '../../runtime/admission-queue.ts';
@@ -33,7 +33,7 @@ test('an overloaded node refuses a packed batch unparsed, and keeps its connecti
 test('an overloaded node refuses a send on a socket unparsed', () =>
   withHttpEdge(overloaded, async ({ app }) => {
     const url = new URL('/v1/socket', await app.listen(loopback));
-    const socket = await upgradeToWebSocket(url, new Connectors({}), accessToken);
+    const socket = await upgradeToWebSocket(url, new AdaptiveTimeoutConnectors({}), accessToken);
     await socket.echoed;
 
     const refusal = await new Promise<object>((onFailure, onResult) => {

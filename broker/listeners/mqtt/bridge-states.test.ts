@@ -1,9 +1,9 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { BridgeStates, bridgeStateName, bridgeStatesMax } from './bridge-states.ts';
+import { BridgeConnectionStates, bridgeStateName, bridgeStatesMax } from './bridge-states.ts';
 
 test('a user with too many bridges loses the oldest state, and a full node shows no further state', () => {
-  const bridges = new BridgeStates(() => {});
+  const bridges = new BridgeConnectionStates(() => {});
   const report = (user: string, client: string) => {
     const message = {
       topic: bridgeStateName(client),

@@ -15,7 +15,7 @@ export const bridgeStateName = (client: string): string => `$SYS/broker/connecti
  * The states that bridges have reported to this node. Like the other `$SYS` values they are not
  * stored.
  */
-export class BridgeStates {
+export class BridgeConnectionStates {
   /** The states by client id, least recently reported first. */
   readonly #states = new Map<
     string,

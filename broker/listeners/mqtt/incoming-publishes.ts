@@ -1,7 +1,7 @@
 import { BrokerError } from '../../core/broker-error.ts';
 import type { SendResult } from '../../router/messages/message-types.ts';
 import type { MqttMessage, MqttResult } from '../../router/mqtt/mqtt-topics.ts';
-import { type BridgeStates, bridgeStateName } from './bridge-states.ts';
+import { type BridgeConnectionStates, bridgeStateName } from './bridge-states.ts';
 import type { ClientState } from './client-state.ts';
 import { toMqttError } from './mqtt-context.ts';
 import { heapBytes, messageOverheadBytes, mqttLimits } from './mqtt-limits.ts';
@@ -38,7 +38,7 @@ const finalReasons: ReadonlySet<MqttError['reason']> = new Set([
  */
 export class IncomingPublishes {
   readonly #client: ClientState;
-  readonly #bridges: BridgeStates;
+  readonly #bridges: BridgeConnectionStates;
   readonly #aliases: string[] = [];
   /**
    * The packet ids of QoS 2 messages that wait for PUBREL, each with its partition or its wait for
@@ -59,7 +59,7 @@ export class IncomingPublishes {
   /** The number of messages that wait for capacity in a quota. */
   waitingForQuota = 0;
 
-  constructor(client: ClientState, bridges: BridgeStates) {
+  constructor(client: ClientState, bridges: BridgeConnectionStates) {
     this.#client = client;
     this.#bridges = bridges;
   }

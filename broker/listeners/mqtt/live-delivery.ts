@@ -3,10 +3,10 @@ import { firstLevel } from '../../../proto/shared/text/topics/mqtt-names.ts';
 import { FilterTrie } from '../../core/routing/filter-trie.ts';
 import { anyLevels, oneLevel } from '../../core/routing/topic-filter.ts';
 import type { LiveMessage, LiveReader } from '../../router/mqtt/mqtt-topics.ts';
-import { BridgeStates } from './bridge-states.ts';
+import { BridgeConnectionStates } from './bridge-states.ts';
 import type { MqttContext } from './mqtt-context.ts';
 import { Publication } from './publication.ts';
-import { type FilterSubscription, mergeFilterOptions, type Subscriber } from './subscriber.ts';
+import { type FilterSubscription, type LiveSubscriber, mergeFilterOptions } from './subscriber.ts';
 
 /**
  * Splits a name or filter for the trie. The trie gives `*` and a leading `$` a meaning that MQTT
@@ -36,7 +36,7 @@ const offersPerTick = 20_000;
  */
 export class LiveDelivery {
   readonly reader: LiveReader;
-  readonly bridges = new BridgeStates((state) => this.publishSystemMessages([state]));
+  readonly bridges = new BridgeConnectionStates((state) => this.publishSystemMessages([state]));
   readonly #context: MqttContext;
   readonly #trie = new FilterTrie<FilterSubscription>();
   readonly #all = new Set<FilterSubscription>();
@@ -107,7 +107,7 @@ export class LiveDelivery {
     }
   }
 
-  #subscribers(): Set<Subscriber> {
+  #subscribers(): Set<LiveSubscriber> {
     return new Set(Array.from(this.#all, ({ subscriber }) => subscriber));
   }
 

@@ -2,7 +2,7 @@ import type { Duplex } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type ClientSymptom, takeoversMin } from '../../../proto/shared/diagnosis/client-causes.ts';
 import { formatAge } from '../../../proto/shared/diagnosis/format-text.ts';
-import { networkOf, Throttle } from '../../auth/throttle.ts';
+import { KeyedRateLimiter, networkOf } from '../../auth/throttle.ts';
 import type { ConnectionFacts, LocalConnections } from '../../router/mqtt/client-types.ts';
 import { systemAfter, withinTime } from '../../runtime/time/clock.ts';
 import { type ClientHost, ConnectedClient } from './client.ts';
@@ -47,14 +47,14 @@ export class MqttService implements ClientHost, LocalConnections {
   #notAcking: ConnectedClient[] = [];
   /** The date at which `#notAcking` was filled. */
   #checkedAt = 0;
-  readonly #problemLines: Throttle;
+  readonly #problemLines: KeyedRateLimiter;
   readonly #timers: readonly NodeJS.Timeout[];
   #closing: Promise<void> | undefined;
 
   constructor(context: MqttContext) {
     this.context = context;
     this.live = new LiveDelivery(context);
-    this.#problemLines = new Throttle({ now: context.steady }, problemLines);
+    this.#problemLines = new KeyedRateLimiter({ now: context.steady }, problemLines);
     context.router.clients.local = this;
     const unsubscribe = context.router.contact.onCutOff(() => this.#disconnectOnCutOff());
     this.stopping.addEventListener('abort', unsubscribe);
@@ -66,7 +66,7 @@ export class MqttService implements ClientHost, LocalConnections {
         timeoutCheckMs,
       ),
       setInterval(() => this.live.publishSystemMessages(), systemMessagesMs),
-      setInterval(() => context.router.shareGroups.check(), sharedCleanupMs),
+      setInterval(() => context.router.shareGroupLifecycle.check(), sharedCleanupMs),
     ].map((timer) => timer.unref());
   }
 

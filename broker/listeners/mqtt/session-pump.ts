@@ -12,7 +12,7 @@ import { memoryOf, type OutgoingMemory } from './outgoing-memory.ts';
 import { type LogPosition, Publication, type ReceiverFields } from './publication.ts';
 
 /** The parts of a connected client that the delivery of its persistent session uses. */
-export interface PumpedClient {
+export interface PersistentSessionClient {
   readonly outbox: Pick<
     Outbox,
     | 'inFlight'
@@ -55,7 +55,7 @@ const publications = new WeakMap<SessionMessage, Publication>();
 /** The state that all partitions of one connection's session share. */
 interface Shared {
   readonly session: ClientSession;
-  readonly client: PumpedClient;
+  readonly client: PersistentSessionClient;
   /** The number of `pause` calls that have not been resumed. */
   pauses: number;
   /** The number of packet ids that are reserved for messages which have not been sent again yet. */
@@ -65,11 +65,11 @@ interface Shared {
 /**
  * Delivers the messages of a persistent session to its connection, in the order of each partition.
  */
-export class SessionPump {
+export class PersistentSessionSender {
   readonly #shared: Shared;
   readonly #sources = new Map<SessionInbox, InboxSource>();
 
-  constructor(session: ClientSession, client: PumpedClient) {
+  constructor(session: ClientSession, client: PersistentSessionClient) {
     this.#shared = { session, client, pauses: 0, unsent: 0 };
   }
 
@@ -161,7 +161,7 @@ interface Prepared {
 class InboxSource implements MessageSupplier {
   readonly #inbox: SessionInbox;
   readonly #shared: Shared;
-  readonly #outbox: PumpedClient['outbox'];
+  readonly #outbox: PersistentSessionClient['outbox'];
   /** The messages that wait for PUBACK or PUBREC, by packet id. */
   readonly #inFlight = new Map<number, SentMessage & { isRecorded: boolean }>();
   /**

@@ -3,7 +3,7 @@ import { HighChurnMap } from '../../../proto/shared/high-churn-map.ts';
 import { GroupConsumer } from '../../router/groups/group-consumer.ts';
 import type { Delivery, SettleRequest } from '../../router/messages/message-types.ts';
 import type { SharedSubscription } from '../../router/mqtt/shared-subscriptions.ts';
-import { sleep, systemAfter } from '../../runtime/time/clock.ts';
+import { sleepOn, systemAfter } from '../../runtime/time/clock.ts';
 import type { ClientState } from './client-state.ts';
 import { toMqttError } from './mqtt-context.ts';
 import type { MessageSupplier } from './outbox.ts';
@@ -73,7 +73,7 @@ export class SharedConsumer implements MessageSupplier {
     this.#client = client;
     this.#filter = filter;
     this.options = options;
-    this.#leave = client.context.router.shareGroups.join(filter, client.actor);
+    this.#leave = client.context.router.shareGroupLifecycle.join(filter, client.actor);
     this.#extending = setInterval(() => this.#extendLeases(), leaseMs / 3).unref();
     client.outbox.addSource(this);
     client.outbox.pumpSoon();
@@ -170,7 +170,7 @@ export class SharedConsumer implements MessageSupplier {
       counts.recordProblem(
         `${this.#filter} gets no messages: ${toMqttError(error, context.log).message}`,
       );
-      await sleep(systemAfter, retryMs, signal);
+      await sleepOn(systemAfter, retryMs, signal);
     }
     this.#isReceiving = false;
     this.pump();

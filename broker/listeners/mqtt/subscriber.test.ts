@@ -8,7 +8,7 @@ import { mqttLimits } from './mqtt-limits.ts';
 import { OutgoingMemory } from './outgoing-memory.ts';
 import type { MqttError, Qos } from './packets/packet.ts';
 import { Publication } from './publication.ts';
-import { Subscriber } from './subscriber.ts';
+import { LiveSubscriber } from './subscriber.ts';
 
 const payload = Buffer.alloc(mqttLimits.queuedBytesMax);
 const log = ['home/a', 'home/a', 'home/b'].map(
@@ -50,7 +50,7 @@ async function catchUp(qos: Qos, topicWithGap: string) {
       missed: { topics: [topicWithGap], atMost: 7 },
     }),
   };
-  const subscriber = new Subscriber(
+  const subscriber = new LiveSubscriber(
     {
       actor: { user: 'ana' },
       queued: context.router.memory.queued.hold('ana', 0),

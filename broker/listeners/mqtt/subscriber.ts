@@ -27,7 +27,7 @@ export interface FilterOptions {
 
 /** A client's filter that is not shared. */
 export interface FilterSubscription extends FilterOptions {
-  readonly subscriber: Subscriber;
+  readonly subscriber: LiveSubscriber;
   readonly filter: string;
   readonly noLocal: boolean;
   /**
@@ -105,7 +105,7 @@ const triedFiltersMax = 100;
  * wait in a queue. When the queue is full, the client falls behind and reads on from the log at its
  * own speed. So it never delays other clients.
  */
-export class Subscriber implements MessageSupplier {
+export class LiveSubscriber implements MessageSupplier {
   /** The number of queued messages. */
   waiting = 0;
   /**

@@ -18,14 +18,14 @@ import {
   type UnsubscribePacket,
 } from './packets/packet.ts';
 import { Publication } from './publication.ts';
-import { SessionPump } from './session-pump.ts';
+import { PersistentSessionSender } from './session-pump.ts';
 import { SharedConsumer } from './shared-consumer.ts';
 import {
   type FilterOptions,
   type FilterSubscription,
   isSystemTopic,
+  LiveSubscriber,
   receiverFieldsOf,
-  Subscriber,
 } from './subscriber.ts';
 import { forEachTimeSliced } from './time-sliced-loop.ts';
 
@@ -74,12 +74,12 @@ const bytesOf = (filter: string) =>
  * messages.
  */
 export class ClientSubscriptions {
-  readonly subscriber: Subscriber;
+  readonly subscriber: LiveSubscriber;
   /** The filters in force, as the client wrote them. */
   readonly active = new Map<string, Active>();
   readonly #client: ClientState;
   readonly #live: LiveDelivery;
-  readonly #pump: SessionPump | undefined;
+  readonly #pump: PersistentSessionSender | undefined;
   /** The filters for which the node's reader follows the log on behalf of this client. */
   readonly #watched = new Set<string>();
   /**
@@ -93,14 +93,14 @@ export class ClientSubscriptions {
   constructor(client: ClientState, live: LiveDelivery) {
     this.#client = client;
     this.#live = live;
-    this.subscriber = new Subscriber(client, live.reader, (topic) => live.matching(topic));
+    this.subscriber = new LiveSubscriber(client, live.reader, (topic) => live.matching(topic));
     const { session, outbox, connection, queued: memory, outgoing } = client;
     const close = (reason: ReasonName, text: string) =>
       connection.close(new MqttError(reason, text));
     const mayRead = (topic: string) =>
       client.context.router.mqttTopics.mayRead(client.actor, topic);
     this.#pump = session.isPersistent
-      ? new SessionPump(session, {
+      ? new PersistentSessionSender(session, {
           outbox,
           subscriptions: this.subscriber,
           mayRead,

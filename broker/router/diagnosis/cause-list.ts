@@ -20,7 +20,7 @@ interface Collected {
 const mixedAdvice = 'These queues need different repairs. Look at each one.';
 
 /** Collects queues and subscriptions under their causes, and adds up their messages. */
-export class CauseList {
+export class CauseCollector {
   readonly #causes = new Map<string, Collected>();
 
   subject(id: string): CauseSubject | undefined {

@@ -13,7 +13,7 @@ const expectedCodes = [
 const logIntervalMs = 60_000;
 
 /** Counts the examiner's own failures, and logs at most one per minute for each kind of task. */
-export class ExaminerFailures {
+export class ExaminerErrorLog {
   count = 0;
   log: Pick<Logger, 'error'> | undefined;
   readonly #loggedAt = new Map<string, number>();

@@ -20,10 +20,10 @@ import {
 } from '../../core/diagnosis/failures/attach-causes.ts';
 import { causeText } from '../../core/diagnosis/finding-text.ts';
 import {
-  recalledCulprits,
-  recalledFinding,
+  rewordStoredCulprits,
+  rewordStoredFinding,
 } from '../../core/diagnosis/incidents/recalled-findings.ts';
-import { forgottenStats } from '../../core/diagnosis/incidents/recalled-stats.ts';
+import { storedBaselineStats } from '../../core/diagnosis/incidents/recalled-stats.ts';
 import {
   findingsIn,
   knowsLessOfCause,
@@ -108,7 +108,7 @@ export async function compareWaitsOf(
   { record, parts, reasons }: JudgedGroup,
 ): Promise<readonly Reason[]> {
   const compared = await explainWaits(survey, record, reasons);
-  if (forgottenStats(parts)?.runTimeRoseAt === undefined) {
+  if (storedBaselineStats(parts)?.runTimeRoseAt === undefined) {
     return compared;
   }
 
@@ -139,7 +139,7 @@ function withRecordedFindings(
   if (wait.findings && !knowsLessOfWait(compared, recorded)) {
     return reasons;
   }
-  const earlier = recorded.map((finding) => recalledFinding(finding, leased));
+  const earlier = recorded.map((finding) => rewordStoredFinding(finding, leased));
   const known = withWaitFindings(wait, [...earlier, ...stuck]);
   if (known === wait) {
     return reasons;
@@ -209,7 +209,7 @@ function recalled(
     return cause;
   }
   const { note: _note, ...counts } = cause;
-  const culprits = recalledCulprits(recorded, cause.count);
+  const culprits = rewordStoredCulprits(recorded, cause.count);
   const workers = culprits.workers.map((worker) => ({
     ...worker,
     isFailing: worker.isFailing && isOpen(incident),

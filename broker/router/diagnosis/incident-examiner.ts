@@ -66,12 +66,12 @@ import type { QueueStats } from '../../runtime/stats/queue-stats.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import { LeaderSurvey } from '../lists/leader-survey.ts';
 import { askGroups, reasonsOf } from '../lists/resource-views.ts';
-import { ExaminerFailures } from './examiner-failures.ts';
+import { ExaminerErrorLog } from './examiner-failures.ts';
 import { explainFailures } from './explain-failures.ts';
 import { askForErrors, compareWaitsOf, type JudgedGroup } from './explain-group.ts';
 import { retentionOf } from './list-incidents.ts';
 import { examinerActor, ledRunners, runnerOf, surveyGroups } from './survey-groups.ts';
-import { troubleMetrics } from './trouble-metrics.ts';
+import { unhealthyGroupMetrics } from './trouble-metrics.ts';
 
 /** A task is given up after this time, so that one slow leader does not stop all others. */
 const taskMsMax = 120_000;
@@ -92,7 +92,7 @@ class TaskTimeoutError extends Error {}
 
 /** Finds, examines and records the incidents of the groups whose first partition is led here. */
 export class IncidentExaminer {
-  readonly failures = new ExaminerFailures();
+  readonly failures = new ExaminerErrorLog();
   /** Lists the causes that lie in the broker. It is set only on a node that has metrics. */
   listBrokerCauses: ((actor: Actor) => Promise<{ causes: readonly BrokerCause[] }>) | undefined;
   /** The broker's causes at the last survey. */
@@ -116,7 +116,7 @@ export class IncidentExaminer {
   }
 
   queueTrouble(listed: readonly QueueStats[], caller?: Actor) {
-    return troubleMetrics(this.#catalog, listed, caller);
+    return unhealthyGroupMetrics(this.#catalog, listed, caller);
   }
 
   /** Begins the work that is due. */

@@ -34,7 +34,7 @@ import { reasonsOf } from '../lists/resource-views.ts';
 import { fullQuotasFor } from '../lists/statistics.ts';
 import type { MqttClientService } from '../mqtt/client-service.ts';
 import type { PartitionPort } from '../partition-ports.ts';
-import { CauseList, type CauseSubject, withWorstGroups } from './cause-list.ts';
+import { CauseCollector, type CauseSubject, withWorstGroups } from './cause-list.ts';
 import { subjectOfError, subjectOfQuota, subjectOfReason } from './cause-subjects.ts';
 import { subjectOfClients } from './client-causes.ts';
 import { explainFailures, mayCompare } from './explain-failures.ts';
@@ -116,8 +116,8 @@ function listNodeCauses(
   query: BrokerCausesQuery,
   cluster: ClusterView,
 ): BrokerCauses {
-  const list = new CauseList();
-  for (const { subject } of nodeCauses(cluster, runtime.reach.brokenLinks, actor.admin)) {
+  const list = new CauseCollector();
+  for (const { subject } of nodeCauses(cluster, runtime.connectivity.brokenLinks, actor.admin)) {
     list.add(subject);
   }
 
@@ -127,7 +127,7 @@ function listNodeCauses(
 
 /** The steps that choose the causes or the incidents for a response. */
 function* selectCauses(
-  list: CauseList,
+  list: CauseCollector,
   { cause: wanted, byIncident, limit = limits.causesListed }: BrokerCausesQuery,
   annotationsOf?: FindingAnnotationsOf,
 ) {
@@ -188,7 +188,7 @@ async function askLeaders(
 
 /** Sorts the problems of queues and subscriptions under their causes. */
 class ProblemSorter {
-  readonly list = new CauseList();
+  readonly list = new CauseCollector();
   /** The number of queues and subscriptions whose errors were sampled. */
   sampled = 0;
   readonly #survey: LeaderSurvey;
@@ -203,7 +203,7 @@ class ProblemSorter {
     this.#survey = survey;
     this.#actor = actor;
     this.#cluster = cluster;
-    this.#nodeCauses = nodeCauses(cluster, catalog.runtime.reach.brokenLinks, actor.admin);
+    this.#nodeCauses = nodeCauses(cluster, catalog.runtime.connectivity.brokenLinks, actor.admin);
     for (const cause of this.#nodeCauses) {
       this.list.add(cause.subject);
     }
@@ -214,9 +214,9 @@ class ProblemSorter {
 
   add(record: GroupRecord, parts: readonly GroupPart[]): void {
     const survey = this.#survey;
-    const { fullQuotas } = survey.catalog;
+    const { fullQuotaTracker } = survey.catalog;
     const isLeaderless = survey.missingOf(record) !== undefined;
-    if (parts.length === 0 && !isLeaderless && fullQuotas.users.size === 0) {
+    if (parts.length === 0 && !isLeaderless && fullQuotaTracker.users.size === 0) {
       return;
     }
     const all = reasonsOf(survey, this.#actor, record, parts);

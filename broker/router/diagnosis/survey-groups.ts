@@ -67,7 +67,7 @@ export async function surveyGroups(survey: LeaderSurvey, onError: (error: unknow
 /** The groups to judge: those that a leader suspects, and those that had trouble the last time. */
 async function suspectsOf(survey: LeaderSurvey, led: ReadonlyMap<QueueRunner, TroubleTracker>) {
   const { catalog } = survey;
-  const { state, ports, fullQuotas } = catalog;
+  const { state, ports, fullQuotaTracker } = catalog;
 
   // A subscription may be in trouble in a partition of another node, while its first one is calm.
   const asksOthers = state.subscriptions.size > 0 && state.featureLevel >= incidentsFeatureLevel;
@@ -93,7 +93,7 @@ async function suspectsOf(survey: LeaderSurvey, led: ReadonlyMap<QueueRunner, Tr
   }
 
   // The leaders know nothing of quotas.
-  const isQuotaFull = fullQuotas.users.size > 0;
+  const isQuotaFull = fullQuotaTracker.users.size > 0;
   const queues = isQuotaFull ? state.queues.values() : [];
   const subscriptions =
     isQuotaFull || responses.includes(undefined) ? state.subscriptions.values() : [];

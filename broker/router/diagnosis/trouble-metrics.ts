@@ -20,7 +20,7 @@ const surveyValidMs = 180_000;
 type Judged = TroubleStats & { readonly record: GroupRecord };
 
 /** The stats of all troubled groups, and of the `listed` ones, which have the other metrics. */
-export function troubleMetrics(
+export function unhealthyGroupMetrics(
   catalog: CatalogService,
   listed: readonly QueueStats[],
   caller: Actor | undefined,

@@ -5,7 +5,7 @@ import { backoffMs } from '../../core/backoff.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import type { Reservation } from '../../runtime/blocking-budget.ts';
-import { type After, sleep, systemAfter } from '../../runtime/time/clock.ts';
+import { type After, sleepOn, systemAfter } from '../../runtime/time/clock.ts';
 import type {
   Delivery,
   ReceiveRequest,
@@ -127,7 +127,7 @@ export class GroupConsumer {
       }
       // All consumers of a listener may wait on this signal at once.
       setMaxListeners(0, stopping);
-      await sleep(after, backoffMs(retryDelayMs.first, retries, retryDelayMs.max), stopping);
+      await sleepOn(after, backoffMs(retryDelayMs.first, retries, retryDelayMs.max), stopping);
     }
   }
 

@@ -38,7 +38,7 @@ import type {
 } from '../../core/partition/partition-input.ts';
 import { parseMessageId } from '../../core/routing/message-id.ts';
 import type { Reservation } from '../../runtime/blocking-budget.ts';
-import { sleep } from '../../runtime/time/clock.ts';
+import { sleepOn } from '../../runtime/time/clock.ts';
 import { type CatalogService, RoutingTarget } from '../catalog-service.ts';
 import { mayCompare } from '../diagnosis/explain-failures.ts';
 import { gatherWorkers, withAttempts, workerViews } from '../diagnosis/list-workers.ts';
@@ -413,7 +413,7 @@ export class GroupService implements GroupCalls {
         (_, at) => 'error' in results[at]! && results[at].error.code === 'partition_unavailable',
       );
       if (leases.length > 0) {
-        await sleep(runtime.after, releaseRetryMs);
+        await sleepOn(runtime.after, releaseRetryMs);
       }
     }
   }

@@ -33,7 +33,7 @@ const searchDelayMs = 1_000;
 
 type Search = Readonly<Record<'from' | 'resumeAt', number>>;
 
-export class SqsDeliveries {
+export class SqsDeliveryRules {
   readonly #catalog: CatalogService;
   readonly #leaseKey: SipKey;
   /**

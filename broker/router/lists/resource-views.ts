@@ -15,7 +15,7 @@ import {
   payerOf,
   type TopicRecord,
 } from '../../core/catalog/catalog-record.ts';
-import { recalledChanges } from '../../core/diagnosis/incidents/recalled-stats.ts';
+import { changesWithStoredStats } from '../../core/diagnosis/incidents/recalled-stats.ts';
 import { detectChanges, type PartitionWork } from '../../core/diagnosis/trends/detect-changes.ts';
 import { ackPercentiles } from '../../core/dispatch/ack-latency.ts';
 import type { GroupOptions as LoggedOptions } from '../../core/groups/group-options.ts';
@@ -107,7 +107,7 @@ export function diagnosedHealth(
     Object.assign(health.symptoms, changesOf(work, health));
   }
   if (own.some(({ openIncidents }) => openIncidents)) {
-    Object.assign(health.symptoms, recalledChanges(own, health.symptoms));
+    Object.assign(health.symptoms, changesWithStoredStats(own, health.symptoms));
   }
   return { ...health, featureLevel: catalog.state.featureLevel };
 }
@@ -127,21 +127,21 @@ function changesOf(
  * subscription's topic.
  */
 function fullQuotaOf(
-  { state, fullQuotas }: CatalogService,
+  { state, fullQuotaTracker }: CatalogService,
   actor: Actor,
   record: GroupRecord,
   parts: readonly GroupPart[],
 ) {
-  if (fullQuotas.users.size === 0) {
+  if (fullQuotaTracker.users.size === 0) {
     return undefined;
   }
   const isShown = isVisibleTo(state, actor);
   const topic = state.topics.get(firstLevel(record.filter));
-  const own = fullQuotas.describe(payerOf(record), isShown);
+  const own = fullQuotaTracker.describe(payerOf(record), isShown);
   if (own && record.maker) {
     return { ...own, dropped: sumOf(parts, ({ counts }) => counts.dropped) };
   }
-  return own ?? fullQuotas.describe(payerOf(topic), isShown);
+  return own ?? fullQuotaTracker.describe(payerOf(topic), isShown);
 }
 
 /** Returns the settings and statistics of topics. With a survey, `span` adds their traffic. */

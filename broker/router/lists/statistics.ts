@@ -107,12 +107,12 @@ async function nodeTotals(
 }
 
 /** The full quotas of bytes that the caller may know of. */
-export function fullQuotasFor({ state, fullQuotas }: CatalogService, actor: Actor) {
-  const users = [...fullQuotas.users].filter(
+export function fullQuotasFor({ state, fullQuotaTracker }: CatalogService, actor: Actor) {
+  const users = [...fullQuotaTracker.users].filter(
     (user) => user === actor.user || may(actor, 'manageUsers'),
   );
   return users.slice(0, fullQuotasMax).map((user) => {
-    const { filler } = fullQuotas.describe(user, isVisibleTo(state, actor))!;
+    const { filler } = fullQuotaTracker.describe(user, isVisibleTo(state, actor))!;
     return { user, sentence: fullQuotaText(user, fillerText(filler)) };
   });
 }

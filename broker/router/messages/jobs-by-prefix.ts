@@ -21,7 +21,7 @@ import { mayReadEnd } from './read-results.ts';
 const examplesMax = 3;
 
 /** A queue, and the part of its jobs that a user may cancel. */
-interface Reach {
+interface PrefixTarget {
   readonly record: QueueRecord;
   readonly port: PartitionPort;
   readonly scope: { group: number; by: string; ownFrom: number | undefined };
@@ -36,17 +36,17 @@ export class JobsByPrefix {
 
   /** Counts the jobs that `cancel` would drop. Its examples are those that the actor may find. */
   count(actor: Actor, queue: string, prefix: string, signal?: AbortSignal): Promise<PrefixCount> {
-    return this.#use(actor, queue, { prefix }, async (reach) => {
+    return this.#use(actor, queue, { prefix }, async (prefixTarget) => {
       // A job of another user is listed only for an actor who may read the whole queue.
       const mayFind = ({ tokenHash = 0 }: PrefixedJob) =>
         mayReadEnd(this.#catalog, actor, {
-          queue: reach.record.id,
+          queue: prefixTarget.record.id,
           sender: actor.user,
           tokenHash,
         });
 
       const found: PrefixCount = { count: 0, leased: 0, examples: [], below: 0 };
-      for await (const { jobs, below } of pagesOf(reach, { prefix }, signal)) {
+      for await (const { jobs, below } of pagesOf(prefixTarget, { prefix }, signal)) {
         const examples = jobs.filter(mayFind).slice(0, examplesMax - found.examples.length);
         found.examples.push(...examples.map(({ dedupId }) => dedupId));
         found.count += jobs.length;
@@ -64,21 +64,21 @@ export class JobsByPrefix {
     request: CancelPrefixRequest,
     signal?: AbortSignal,
   ): Promise<CancelPrefixResult> {
-    return this.#use(actor, queue, request, async (reach) => {
+    return this.#use(actor, queue, request, async (prefixTarget) => {
       // An empty request waits for a commit. The pages then include every earlier send.
-      await drop(reach, [], 0);
+      await drop(prefixTarget, [], 0);
 
       const result = { cancelled: 0, leased: 0 };
       try {
-        for await (const page of pagesOf(reach, request, signal)) {
-          await dropPage(reach, page, result);
+        for await (const page of pagesOf(prefixTarget, request, signal)) {
+          await dropPage(prefixTarget, page, result);
         }
         return result;
       } catch (error) {
         throw result.cancelled > 0 ? interrupted(error, result) : error;
       } finally {
         if (result.cancelled > 0) {
-          this.#catalog.recordLoss('matches_deleted', actor, reach.record);
+          this.#catalog.recordLoss('matches_deleted', actor, prefixTarget.record);
         }
       }
     });
@@ -105,7 +105,7 @@ export class JobsByPrefix {
     actor: Actor,
     name: string,
     request: CancelPrefixRequest,
-    work: (reach: Reach) => Promise<T>,
+    work: (prefixTarget: PrefixTarget) => Promise<T>,
   ): Promise<T> {
     const catalog = this.#catalog;
     return catalog.use(actor, 'see', 'queue', name, async ({ record }) => {
@@ -129,7 +129,7 @@ export class JobsByPrefix {
 }
 
 async function* pagesOf(
-  { port, scope }: Reach,
+  { port, scope }: PrefixTarget,
   { prefix, below }: CancelPrefixRequest,
   signal: AbortSignal | undefined,
 ): AsyncGenerator<PrefixedJobs> {
@@ -144,18 +144,22 @@ async function* pagesOf(
 }
 
 /** Drops the jobs of a page, and adds them to `result`. */
-async function dropPage(reach: Reach, page: PrefixedJobs, result: CancelPrefixResult) {
+async function dropPage(
+  prefixTarget: PrefixTarget,
+  page: PrefixedJobs,
+  result: CancelPrefixResult,
+) {
   const dedupIds = page.jobs.map(({ dedupId }) => dedupId);
   let isDone = dedupIds.length === 0;
   while (!isDone) {
-    const { jobs, more } = await drop(reach, dedupIds, page.below);
+    const { jobs, more } = await drop(prefixTarget, dedupIds, page.below);
     result.cancelled += jobs.length;
     result.leased += jobs.filter(({ wasLeased }) => wasLeased).length;
     isDone = !more;
   }
 }
 
-async function drop({ port, scope }: Reach, dedupIds: readonly string[], below: number) {
+async function drop({ port, scope }: PrefixTarget, dedupIds: readonly string[], below: number) {
   const reply = await port.request({ type: 'cancelMany', ...scope, dedupIds, below });
   return expectReply('cancelled', reply);
 }

@@ -14,7 +14,7 @@ import { isAllowed } from '../../core/catalog/access/resource-access.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import { NamedRecords } from '../../core/catalog/named-records.ts';
 import { RateMeter } from '../../core/dispatch/rate-meter.ts';
-import { type ClientRecord, clientName, splitName } from '../../core/mqtt/client-record.ts';
+import { clientName, type MqttSessionRecord, splitName } from '../../core/mqtt/client-record.ts';
 import type { ClientsQuery } from '../../runtime/membership/peer-network.ts';
 import type { TrafficSpan } from '../../runtime/queries/partition-query.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
@@ -24,7 +24,7 @@ import type { RefusedProgramTracker } from '../diagnosis/refused-program-tracker
 import { mayCountReceivers } from '../lists/hidden-records.ts';
 import type { StatsView } from '../lists/list-types.ts';
 import { pageByName, wordSearch } from '../lists/page-by-name.ts';
-import type { ClientSessions } from './client-sessions.ts';
+import type { ClientSessionRegistry } from './client-sessions.ts';
 import type {
   ClientCalls,
   ClientPage,
@@ -100,13 +100,17 @@ export interface DeliveryStats {
  */
 export class MqttClientService implements ClientCalls {
   readonly #catalog: CatalogService;
-  readonly #sessions: ClientSessions;
+  readonly #sessions: ClientSessionRegistry;
   readonly #programs: RefusedProgramTracker;
   readonly #meters = new Map<string, DeliveryMeter>();
   /** This node's own MQTT connections. Undefined if it has no MQTT listener. */
   local: LocalConnections | undefined;
 
-  constructor(catalog: CatalogService, sessions: ClientSessions, programs: RefusedProgramTracker) {
+  constructor(
+    catalog: CatalogService,
+    sessions: ClientSessionRegistry,
+    programs: RefusedProgramTracker,
+  ) {
     this.#catalog = catalog;
     this.#sessions = sessions;
     this.#programs = programs;
@@ -477,7 +481,7 @@ function worstOf(symptoms: readonly ClientSymptom[]): ClientSymptom[] {
 }
 
 /** Describes a client without a connection by its stored session. */
-function factsOf(record: ClientRecord): Omit<ClientView, 'name' | 'why'> {
+function factsOf(record: MqttSessionRecord): Omit<ClientView, 'name' | 'why'> {
   const { client, user, node, from, isConnected, changedAt, expiryMs } = record;
   return {
     client,

@@ -4,15 +4,15 @@ import { BrokerError } from '../../core/broker-error.ts';
 import { sessionFilterBytes } from '../../core/memory/catalog-bytes.ts';
 import type { BudgetReservation } from '../../core/memory/memory-budget.ts';
 import {
-  type ClientRecord,
   changedFilters,
   filterOf,
+  type MqttSessionRecord,
   type SessionFilter,
 } from '../../core/mqtt/client-record.ts';
 import { type After, withinTime } from '../../runtime/time/clock.ts';
 import { ignoreRefusal, retryWhileTemporary } from '../topics/retry.ts';
 import { type ConnectionRecorder, sessionLimitError } from './connection-recorder.ts';
-import type { InboxPort } from './inbox-port.ts';
+import type { PartitionInboxClient } from './inbox-port.ts';
 import { SessionInbox } from './session-inbox.ts';
 
 export type { SessionFilter };
@@ -36,7 +36,7 @@ type OnRefused = (filter: string, error: unknown) => void;
 export interface SessionHost {
   readonly log: ConnectionRecorder;
   /** The handles for reading and acking the stored messages of MQTT sessions, by partition. */
-  readonly ports: ReadonlyMap<number, InboxPort>;
+  readonly ports: ReadonlyMap<number, PartitionInboxClient>;
   /** Stops tracking an MQTT connection on this node, after its disconnect has been recorded. */
   forget(session: ClientSession): void;
 }
@@ -67,14 +67,19 @@ export class ClientSession {
   /** Called when one more partition starts to store messages for this MQTT session. */
   onNewInbox: (() => void) | undefined;
   readonly #host: SessionHost;
-  #record: ClientRecord | undefined;
+  #record: MqttSessionRecord | undefined;
   #onEnded: OnEnded | undefined;
   #inboxes: Map<number, SessionInbox> | undefined;
   #subscribing: Promise<unknown> | undefined;
   #leftOpen: Promise<ReadonlyMap<number, Set<number>>> | undefined;
   #isDetached = false;
 
-  constructor(host: SessionHost, name: string, record: ClientRecord | undefined, onEnded: OnEnded) {
+  constructor(
+    host: SessionHost,
+    name: string,
+    record: MqttSessionRecord | undefined,
+    onEnded: OnEnded,
+  ) {
     this.name = name;
     this.id = record?.id ?? 0;
     this.epoch = record?.epoch ?? 0;

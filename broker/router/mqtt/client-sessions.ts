@@ -2,7 +2,7 @@ import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { IWill } from '../../../proto/log/log-messages.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
-import { type ClientRecord, clientName, splitName } from '../../core/mqtt/client-record.ts';
+import { clientName, type MqttSessionRecord, splitName } from '../../core/mqtt/client-record.ts';
 import type { InboxCounts } from '../../core/mqtt/inbox.ts';
 import { BatchedTask } from '../../runtime/batched-task.ts';
 import type { NewMqttConnection } from '../../runtime/membership/peer-network.ts';
@@ -12,7 +12,7 @@ import { ignoreRefusal, retryWhileTemporary } from '../topics/retry.ts';
 import { ClientSession, type OnEnded, type SessionHost } from './client-session.ts';
 import { ConnectionRecorder } from './connection-recorder.ts';
 import { DeviceProblemTracker } from './device-problem-tracker.ts';
-import { InboxPort } from './inbox-port.ts';
+import { PartitionInboxClient } from './inbox-port.ts';
 import type { MqttMessage, MqttTopics } from './mqtt-topics.ts';
 import { SessionRouteUpdater } from './session-route-updater.ts';
 import { nodeGoneMs, SessionSweeper } from './session-sweeper.ts';
@@ -61,10 +61,10 @@ const notCovered = {
  * docs/internals/replication.md#how-mqtt-sessions-are-replicated explains how they work in a
  * cluster.
  */
-export class ClientSessions implements SessionHost {
+export class ClientSessionRegistry implements SessionHost {
   readonly log: ConnectionRecorder;
   readonly devices: DeviceProblemTracker;
-  readonly #ports = new Map<number, InboxPort>();
+  readonly #ports = new Map<number, PartitionInboxClient>();
   readonly #catalog: CatalogService;
   readonly #topics: TopicPermissions;
   readonly #sweeper: SessionSweeper;
@@ -120,12 +120,12 @@ export class ClientSessions implements SessionHost {
   }
 
   /** The port of each partition. A revived partition gets a new one. */
-  get ports(): ReadonlyMap<number, InboxPort> {
+  get ports(): ReadonlyMap<number, PartitionInboxClient> {
     const { runtime, ports } = this.#catalog;
     for (const port of ports.all) {
       const known = this.#ports.get(port.partition);
       if (known === undefined || known.isOutdated) {
-        this.#ports.set(port.partition, new InboxPort(port, runtime));
+        this.#ports.set(port.partition, new PartitionInboxClient(port, runtime));
       }
     }
     return this.#ports;
@@ -184,7 +184,7 @@ export class ClientSessions implements SessionHost {
    * Ends a session with its subscriptions and messages. Its connection is closed, and its will is
    * published.
    */
-  async remove({ id }: ClientRecord): Promise<void> {
+  async remove({ id }: MqttSessionRecord): Promise<void> {
     // The entry names one connection, and the client may reconnect meanwhile.
     for (
       let record = this.log.catalog.clientById(id);
@@ -200,7 +200,7 @@ export class ClientSessions implements SessionHost {
    * The message counts of each session, summed over its partitions. Rejects if one of them is
    * unavailable.
    */
-  async counts(records: readonly ClientRecord[]): Promise<InboxCounts[]> {
+  async counts(records: readonly MqttSessionRecord[]): Promise<InboxCounts[]> {
     const sums = new Map(
       records.map(({ id }) => [id, { accepted: 0, waiting: 0, inFlight: 0, acked: 0, dropped: 0 }]),
     );
@@ -344,7 +344,7 @@ export class ClientSessions implements SessionHost {
     { user, token }: Actor,
     attachment: SessionSettings,
     serial: number,
-  ): Promise<ClientRecord | undefined> {
+  ): Promise<MqttSessionRecord | undefined> {
     const { runtime, catalog } = this.log;
     const { client, from, cleanStart, expiryMs, will } = attachment;
     const isStateless = expiryMs === 0 && will === undefined;
@@ -387,7 +387,7 @@ export class ClientSessions implements SessionHost {
   /** Returns a test of whether a connect that begins now has entered the catalog. */
   #watchRecording(
     name: string,
-    { process, serial }: Pick<ClientRecord, 'process' | 'serial'>,
+    { process, serial }: Pick<MqttSessionRecord, 'process' | 'serial'>,
   ): () => boolean {
     const { runtime } = this.log;
     const offset = runtime.catalog.log.highWatermark - 1;
@@ -407,7 +407,7 @@ export class ClientSessions implements SessionHost {
   /**
    * Ends a session once the catalog is available again, unless a connection has resumed it by then.
    */
-  #discardLater(record: ClientRecord): undefined {
+  #discardLater(record: MqttSessionRecord): undefined {
     if (this.#discarding.has(record.epoch)) {
       return;
     }

@@ -4,7 +4,11 @@ import { BrokerError } from '../../core/broker-error.ts';
 import { storedActor } from '../../core/catalog/access/resource-access.ts';
 import type { CatalogState } from '../../core/catalog/catalog-state.ts';
 import { sessionBytes } from '../../core/memory/catalog-bytes.ts';
-import { type ClientRecord, clientName, clientRecordOf } from '../../core/mqtt/client-record.ts';
+import {
+  clientName,
+  type MqttSessionRecord,
+  mqttSessionRecordOf,
+} from '../../core/mqtt/client-record.ts';
 import { BatchedTask } from '../../runtime/batched-task.ts';
 import type { NodeRuntime } from '../../runtime/node-runtime.ts';
 import type { MqttTopics } from './mqtt-topics.ts';
@@ -66,7 +70,7 @@ export class ConnectionRecorder {
    * it is due. `wasRecorded` says whether the catalog has had this connect, even if it has ended
    * since.
    */
-  async attach(connection: Connect, wasRecorded: () => boolean): Promise<ClientRecord> {
+  async attach(connection: Connect, wasRecorded: () => boolean): Promise<MqttSessionRecord> {
     const name = clientName(connection.user!, connection.client!);
     const known = this.catalog.clients.get(name);
     if (known === undefined && !this.catalog.clients.hasCapacityFor(connection.user!)) {
@@ -77,7 +81,7 @@ export class ConnectionRecorder {
     const before = known
       ? sessionBytes(this.catalog, { ...known, filters: [], partitions: [] })
       : 0;
-    const growth = sessionBytes(this.catalog, clientRecordOf({ connection }, 0)) - before;
+    const growth = sessionBytes(this.catalog, mqttSessionRecordOf({ connection }, 0)) - before;
     using _growth = this.runtime.memory.definitions.hold(connection.user!, Math.max(0, growth));
     await this.append({ clientAttached: connection });
     const previous = this.catalog.clients.get(name);
@@ -92,7 +96,10 @@ export class ConnectionRecorder {
    * The session that a connect holds. Throws `stale_lease` if it has lost it, and a temporary error
    * if it may try again.
    */
-  sessionOf({ user, client, process, serial }: Connect, wasRecorded: () => boolean): ClientRecord {
+  sessionOf(
+    { user, client, process, serial }: Connect,
+    wasRecorded: () => boolean,
+  ): MqttSessionRecord {
     const record = this.catalog.clients.get(clientName(user!, client!));
     if (record?.isConnected && record.process === process && record.serial === serial) {
       return record;
@@ -110,7 +117,7 @@ export class ConnectionRecorder {
    * has reconnected.
    */
   async detach(
-    { id: session, epoch }: Pick<ClientRecord, 'id' | 'epoch'>,
+    { id: session, epoch }: Pick<MqttSessionRecord, 'id' | 'epoch'>,
     ending: DisconnectOptions = {},
   ): Promise<void> {
     await this.append({ clientDetached: { session, epoch, ...ending } });
@@ -126,7 +133,7 @@ export class ConnectionRecorder {
    * Publishes a will with the permissions that its client has now. A will that is refused for good
    * counts as published.
    */
-  async #publishWill({ will, user, client, process, epoch }: ClientRecord): Promise<void> {
+  async #publishWill({ will, user, client, process, epoch }: MqttSessionRecord): Promise<void> {
     const { token, delayMs: _delayMs, ttlMs, contentType, payload, ...fields } = will!;
     const actor = storedActor(this.catalog, user, token || undefined, client);
     if (actor === undefined) {

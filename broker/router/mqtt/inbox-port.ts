@@ -5,7 +5,7 @@ import type { ChangedInbox, InboxChange } from '../../core/partition/partition-i
 import { BatchedTask } from '../../runtime/batched-task.ts';
 import type { NodeRuntime } from '../../runtime/node-runtime.ts';
 import type { InboxRead } from '../../runtime/queries/partition-query.ts';
-import { sleep } from '../../runtime/time/clock.ts';
+import { sleepOn } from '../../runtime/time/clock.ts';
 import { storedMessage } from '../messages/read-messages.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
 import { ignoreRefusal } from '../topics/retry.ts';
@@ -49,7 +49,7 @@ const pollAgainMs = 100;
  * of this node share one long-poll, and their calls are batched. A port serves one log: after a
  * revival it refuses all calls.
  */
-export class InboxPort {
+export class PartitionInboxClient {
   readonly partition: number;
   readonly changes = new BatchedTask<InboxChange, ChangedInbox>((changes) =>
     this.#change(changes, 0),
@@ -127,7 +127,7 @@ export class InboxPort {
           this.#watchers.get(session)?.();
         }
       } else {
-        await sleep(this.#runtime.after, pollAgainMs);
+        await sleepOn(this.#runtime.after, pollAgainMs);
       }
     }
     this.#isPolling = false;

@@ -36,7 +36,7 @@ import type { SendRefusal, SendResult } from '../messages/message-types.ts';
 import { refusal } from '../messages/send-messages.ts';
 import type { AutomaticTopics, TopicPurpose } from '../topics/automatic-topics.ts';
 import { type LiveListener, LiveReader } from '../topics/live-reader.ts';
-import { type PublishOrigin, PublishQueue } from '../topics/publish-queue.ts';
+import { MqttPublishBatcher, type PublishOrigin } from '../topics/publish-queue.ts';
 import { asBrokerError, isTemporary, retryWhileTemporary } from '../topics/retry.ts';
 
 export type { LiveMessage, LiveReader, Positions } from '../topics/live-reader.ts';
@@ -88,12 +88,12 @@ const quotaRetryMs = 2_000;
 export class MqttTopics {
   readonly #catalog: CatalogService;
   readonly #automatic: AutomaticTopics;
-  readonly #queues: readonly PublishQueue[];
+  readonly #queues: readonly MqttPublishBatcher[];
   /**
    * Caches the publish buffers of each topic's partitions, so that the topic name is not hashed for
    * every message.
    */
-  readonly #queuesOf = new WeakMap<TopicRecord, readonly PublishQueue[]>();
+  readonly #queuesOf = new WeakMap<TopicRecord, readonly MqttPublishBatcher[]>();
   /**
    * The messages that wait for their topic to be created or deleted, in order, by topic name or
    * `quotaLineOf`.
@@ -103,7 +103,7 @@ export class MqttTopics {
   constructor(catalog: CatalogService, automatic: AutomaticTopics) {
     this.#catalog = catalog;
     this.#automatic = automatic;
-    this.#queues = catalog.ports.all.map((port) => new PublishQueue(catalog, port));
+    this.#queues = catalog.ports.all.map((port) => new MqttPublishBatcher(catalog, port));
   }
 
   /**
@@ -321,7 +321,7 @@ export class MqttTopics {
     };
     const passesQuota =
       sender === 'will' &&
-      this.#catalog.fullQuotas.admitWill(
+      this.#catalog.fullQuotaTracker.admitWill(
         payingPublisher(topic, message) ?? payerOf(topic),
         messageSize(message) + messageOverheadBytes,
       );
@@ -339,7 +339,7 @@ export class MqttTopics {
    * Returns the publish buffer of a message's partition, chosen by a hash of the address after the
    * topic name.
    */
-  #queueFor(topic: TopicRecord, address: string): PublishQueue {
+  #queueFor(topic: TopicRecord, address: string): MqttPublishBatcher {
     let queues = this.#queuesOf.get(topic);
     if (queues === undefined) {
       queues = this.#catalog.ports

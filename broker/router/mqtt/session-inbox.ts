@@ -3,7 +3,7 @@ import { sumOf } from '../../../proto/shared/sum.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { ChangedInbox, InboxChange } from '../../core/partition/partition-input.ts';
 import { BatchedTask } from '../../runtime/batched-task.ts';
-import type { InboxPage, InboxPort } from './inbox-port.ts';
+import type { InboxPage, PartitionInboxClient } from './inbox-port.ts';
 
 /** Steps of the QoS 1 and 2 handshakes that a connection records. */
 export type InboxSteps = Partial<
@@ -34,7 +34,7 @@ const stepBytes = 48;
  */
 export class SessionInbox {
   readonly partition: number;
-  readonly #port: InboxPort;
+  readonly #port: PartitionInboxClient;
   readonly #connection: InboxOwner;
   readonly #steps = new BatchedTask<QueuedSteps, ChangedInbox>((steps) => this.#change(steps));
   #sequence = 0;
@@ -45,7 +45,7 @@ export class SessionInbox {
   /** The acks of an overtaken change. The next change repeats them, so either may arrive first. */
   #overtaken: InboxSteps[] = [];
 
-  constructor(port: InboxPort, connection: InboxOwner) {
+  constructor(port: PartitionInboxClient, connection: InboxOwner) {
     this.partition = port.partition;
     this.#port = port;
     this.#connection = connection;

@@ -1,6 +1,6 @@
 import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { storedActor } from '../../core/catalog/access/resource-access.ts';
-import { type ClientRecord, filterOf } from '../../core/mqtt/client-record.ts';
+import { filterOf, type MqttSessionRecord } from '../../core/mqtt/client-record.ts';
 import type { ConnectionRecorder } from './connection-recorder.ts';
 import type { MqttTopics } from './mqtt-topics.ts';
 
@@ -16,8 +16,8 @@ export class SessionRouteUpdater {
   readonly #log: ConnectionRecorder;
   readonly #topics: Pick<MqttTopics, 'routesOf'>;
   /** The version of the permissions with which each session was last compared. */
-  readonly #compared = new WeakMap<ClientRecord, object>();
-  #pass: Iterator<ClientRecord> | undefined;
+  readonly #compared = new WeakMap<MqttSessionRecord, object>();
+  #pass: Iterator<MqttSessionRecord> | undefined;
   /** The end of the catalog when the last pass began. */
   #passFrom = -1;
 
@@ -55,7 +55,7 @@ export class SessionRouteUpdater {
    * Logs the routes of a session that differ from its permissions. Returns the number of filters
    * that it compared.
    */
-  #update(record: ClientRecord): number {
+  #update(record: MqttSessionRecord): number {
     const { catalog } = this.#log;
     const { id: session, epoch, version: ifVersion, user, token, client, filters } = record;
     this.#compared.set(record, catalog.permissionsVersion);

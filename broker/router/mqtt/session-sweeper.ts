@@ -1,4 +1,4 @@
-import { type ClientRecord, hasExpired, owesWill } from '../../core/mqtt/client-record.ts';
+import { hasExpired, type MqttSessionRecord, owesWill } from '../../core/mqtt/client-record.ts';
 import { ignoreRefusal } from '../topics/retry.ts';
 import type { ConnectionRecorder, DisconnectOptions } from './connection-recorder.ts';
 
@@ -11,7 +11,7 @@ const busyMax = 5_000;
 /** Ends the connections of dead processes, publishes delayed wills and removes expired sessions. */
 export class SessionSweeper {
   readonly #log: ConnectionRecorder;
-  readonly #isInUse: (record: ClientRecord) => boolean;
+  readonly #isInUse: (record: MqttSessionRecord) => boolean;
   readonly #busy = new Set<number>();
   /**
    * Node name → when that node was first seen missing from the cluster while it had MQTT clients,
@@ -24,7 +24,7 @@ export class SessionSweeper {
    * Creates the periodic cleanup of MQTT sessions. `isInUse` returns whether a connection of this
    * process holds a session, or is just connecting or disconnecting.
    */
-  constructor(log: ConnectionRecorder, isInUse: (record: ClientRecord) => boolean) {
+  constructor(log: ConnectionRecorder, isInUse: (record: MqttSessionRecord) => boolean) {
     this.#log = log;
     this.#isInUse = isInUse;
   }
@@ -52,7 +52,7 @@ export class SessionSweeper {
     }
   }
 
-  #checkAbsent(record: ClientRecord, earliest: number): void {
+  #checkAbsent(record: MqttSessionRecord, earliest: number): void {
     // A will without a delay is due at once, whatever the clocks say.
     const now = Math.max(earliest, record.changedAt);
     const expiryMs = this.#log.expiryMsMax;
@@ -66,7 +66,7 @@ export class SessionSweeper {
     }
   }
 
-  #checkConnection(record: ClientRecord): void {
+  #checkConnection(record: MqttSessionRecord): void {
     const { name, membership } = this.#log.runtime;
     if (record.process !== membership.process) {
       if (record.node === name || membership.isAlone || this.#isGone(record.node)) {
@@ -88,7 +88,7 @@ export class SessionSweeper {
     return runtime.steadyNow - since >= nodeGoneMs;
   }
 
-  #detach(record: ClientRecord, ending: DisconnectOptions): void {
+  #detach(record: MqttSessionRecord, ending: DisconnectOptions): void {
     if (this.#busy.size >= busyMax || this.#busy.has(record.id) || this.#isInUse(record)) {
       return;
     }

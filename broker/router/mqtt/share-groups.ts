@@ -41,7 +41,7 @@ const checksMax = 3;
  * Creates the subscriptions behind `$share` filters, lets their payers and routes follow the
  * members, and deletes them.
  */
-export class ShareGroups {
+export class ShareGroupLifecycle {
   readonly #catalog: CatalogService;
   readonly #subscriptions: SubscriptionService;
   /** This node's MQTT clients in each group, by its key. */

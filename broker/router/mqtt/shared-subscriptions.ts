@@ -51,7 +51,7 @@ import type { CatalogService } from '../catalog-service.ts';
 import { leaseKeyOf } from '../groups/group-service.ts';
 import { expectReply } from '../partition-ports.ts';
 import type { MqttTopics } from './mqtt-topics.ts';
-import type { ShareGroups } from './share-groups.ts';
+import type { ShareGroupLifecycle } from './share-groups.ts';
 import { brokerActor, joinedSubscription, namesakeOf } from './share-members.ts';
 
 /** The subscription behind a `$share/group/filter`, as one member uses it. */
@@ -82,10 +82,10 @@ export interface SharedSubscription {
  */
 export class SharedSubscriptions {
   readonly #catalog: CatalogService;
-  readonly #groups: ShareGroups;
+  readonly #groups: ShareGroupLifecycle;
   readonly #topics: MqttTopics;
 
-  constructor(catalog: CatalogService, groups: ShareGroups, topics: MqttTopics) {
+  constructor(catalog: CatalogService, groups: ShareGroupLifecycle, topics: MqttTopics) {
     this.#catalog = catalog;
     this.#groups = groups;
     this.#topics = topics;

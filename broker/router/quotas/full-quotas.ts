@@ -2,7 +2,7 @@ import { type Filler, fillerText, type StoredKind, storedKinds } from '../../../
 import { withTopicPrivacy } from '../../core/catalog/access/resource-access.ts';
 import type { GroupRecord, TopicRecord } from '../../core/catalog/catalog-record.ts';
 import { quotaRefusal } from '../../core/catalog/quotas.ts';
-import type { ClientRecord } from '../../core/mqtt/client-record.ts';
+import type { MqttSessionRecord } from '../../core/mqtt/client-record.ts';
 import type { RefusedOutcome } from '../../core/partition/partition-input.ts';
 import type { NodeRuntime } from '../../runtime/node-runtime.ts';
 
@@ -13,7 +13,7 @@ import type { NodeRuntime } from '../../runtime/node-runtime.ts';
 export interface StoredBytesUse {
   readonly stored: StoredKind;
   readonly bytes: number;
-  readonly largest: GroupRecord | TopicRecord | ClientRecord;
+  readonly largest: GroupRecord | TopicRecord | MqttSessionRecord;
 }
 
 type IsShown = (record: GroupRecord | TopicRecord) => boolean;
@@ -59,7 +59,7 @@ export function quotaFillerOf(
 }
 
 /** Knows whose quota of bytes is full, and what fills it. It reports both to operators. */
-export class FullQuotas {
+export class FullQuotaTracker {
   /** The users whose quota was full at the last count. */
   users: ReadonlySet<string> = new Set();
   readonly #runtime: NodeRuntime;

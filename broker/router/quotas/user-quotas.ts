@@ -14,7 +14,7 @@ import { withinTime } from '../../runtime/time/clock.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import { LeaderSurvey } from '../lists/leader-survey.ts';
 import type { MqttClientService } from '../mqtt/client-service.ts';
-import type { ShareGroups } from '../mqtt/share-groups.ts';
+import type { ShareGroupLifecycle } from '../mqtt/share-groups.ts';
 import { membersInSessions, type ShareMembers } from '../mqtt/share-members.ts';
 import type { PartitionPort } from '../partition-ports.ts';
 import { ignoreRefusal } from '../topics/retry.ts';
@@ -38,7 +38,7 @@ export type QuotaCalls = Pick<UserQuotas, 'user' | 'withUse' | 'countBytes'>;
 export class UserQuotas {
   readonly #catalog: CatalogService;
   readonly #clients: MqttClientService;
-  readonly #shares: ShareGroups;
+  readonly #shares: ShareGroupLifecycle;
   /** The last response of each partition. It stands in for a partition that does not respond. */
   readonly #sums = new Map<PartitionPort, readonly StoredPart[]>();
   readonly #counting = new CoalescedTask(() => this.#count());
@@ -48,7 +48,7 @@ export class UserQuotas {
   #informed = new WeakSet<object>();
   #countAt = 0;
 
-  constructor(catalog: CatalogService, clients: MqttClientService, shares: ShareGroups) {
+  constructor(catalog: CatalogService, clients: MqttClientService, shares: ShareGroupLifecycle) {
     this.#shares = shares;
     this.#catalog = catalog;
     this.#clients = clients;
@@ -58,12 +58,12 @@ export class UserQuotas {
 
   /** The number of full quotas of bytes, by what fills them. */
   get fullCounts(): object {
-    return this.#catalog.fullQuotas.counts;
+    return this.#catalog.fullQuotaTracker.counts;
   }
 
   tick(): void {
-    const { runtime, state, fullQuotas } = this.#catalog;
-    if (state.quotaIndex.byteLimits.size === 0 && fullQuotas.isEmpty) {
+    const { runtime, state, fullQuotaTracker } = this.#catalog;
+    if (state.quotaIndex.byteLimits.size === 0 && fullQuotaTracker.isEmpty) {
       return;
     }
     this.#informLeaders();
@@ -166,10 +166,10 @@ export class UserQuotas {
         largestUses.set(user, usesOf(state, parts)[0]);
       }
     }
-    catalog.fullQuotas.update(largestUses);
+    catalog.fullQuotaTracker.update(largestUses);
     const full = new Map<Payer, RefusedOutcome>();
     for (const user of largestUses.keys()) {
-      full.set(user, catalog.fullQuotas.refusal(user));
+      full.set(user, catalog.fullQuotaTracker.refusal(user));
       for (const { payer } of partsByUser.get(user)!) {
         full.set(payer, full.get(user)!);
       }

@@ -75,7 +75,7 @@ const newProducer = (): ProducerIdentity => ({
  * each client would overflow the partition's table of producers, and would need a request for each
  * client.
  */
-export class PublishQueue {
+export class MqttPublishBatcher {
   readonly #catalog: CatalogService;
   readonly #port: PartitionPort;
   readonly #batches = new BatchedTask<QueuedMessage, never>(

@@ -2,7 +2,7 @@ import { type ErrorCode, errorCatalogue } from '../../../proto/error-catalogue.t
 import { backoffMs } from '../../core/backoff.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { NodeRuntime } from '../../runtime/node-runtime.ts';
-import { sleep } from '../../runtime/time/clock.ts';
+import { sleepOn } from '../../runtime/time/clock.ts';
 
 /**
  * Whether an error ends without anybody's help, such as a missing leader. A reached limit or quota
@@ -31,7 +31,7 @@ export function ignoreRefusal(error: unknown): undefined {
  */
 export async function backOff({ after }: NodeRuntime, failures: number): Promise<void> {
   if (failures > 1) {
-    await sleep(after, backoffMs(20, failures - 2, 500));
+    await sleepOn(after, backoffMs(20, failures - 2, 500));
   }
 }
 

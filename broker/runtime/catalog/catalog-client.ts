@@ -6,7 +6,7 @@ import { CoalescedTask } from '../coalesced-task.ts';
 import type { Membership } from '../membership/membership.ts';
 import type { PeerCalls } from '../membership/peer-calls.ts';
 import type { CatalogRunner } from '../partition/partition-runner.ts';
-import { countOf } from '../reply-count.ts';
+import { unwrapCountReply } from '../reply-count.ts';
 import { type After, withinTime } from '../time/clock.ts';
 import type { FeatureLevel } from './feature-level.ts';
 
@@ -44,7 +44,7 @@ export class CatalogClient {
       await featureLevel.ensure(level);
     }
     if (catalog.isServing || membership.isAlone) {
-      return countOf(await catalog.request({ type: 'append', entry }));
+      return unwrapCountReply(await catalog.request({ type: 'append', entry }));
     }
     const offset = await this.#askLeader({ type: 'appendToCatalog', entry });
     await this.#waitForReplica(offset + 1, 'outcome_unknown');
@@ -71,7 +71,9 @@ export class CatalogClient {
    */
   async appendAsLeader(encoded: readonly Uint8Array[]): Promise<number> {
     const entries = encoded.map((bytes) => Entry.decode(bytes));
-    return countOf(await this.#runtime.catalog.request({ type: 'appendClientEntries', entries }));
+    return unwrapCountReply(
+      await this.#runtime.catalog.request({ type: 'appendClientEntries', entries }),
+    );
   }
 
   /**

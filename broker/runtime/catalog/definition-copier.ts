@@ -2,7 +2,7 @@ import { BrokerError } from '../../core/broker-error.ts';
 import { definitionChanges } from '../../core/catalog/definition-changes.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 import type { QueueRunner } from '../partition/partition-runner.ts';
-import { countOf } from '../reply-count.ts';
+import { unwrapCountReply } from '../reply-count.ts';
 import type { Clock } from '../time/clock.ts';
 
 /**
@@ -145,7 +145,7 @@ export class DefinitionCopier {
       since: this.#appliedBy(runner),
     });
     if (next.changes.length > 0 || next.inboxes) {
-      countOf(await runner.request({ type: 'applyDefinitions', ...next }));
+      unwrapCountReply(await runner.request({ type: 'applyDefinitions', ...next }));
     }
     following.compared = next.upTo;
   }

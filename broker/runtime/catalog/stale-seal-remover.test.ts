@@ -5,7 +5,7 @@ import { CatalogState } from '../../core/catalog/catalog-state.ts';
 import { DataPartitionState } from '../../core/groups/data-partition-state.ts';
 import { defaultGroupOptions } from '../../core/groups/group-options.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
-import { StaleSealRemover } from './stale-seal-remover.ts';
+import { SealedQueueReopener } from './stale-seal-remover.ts';
 
 const queue = 1;
 const sealedAt = 1_000_000;
@@ -20,12 +20,12 @@ class Rig {
   readonly catalog = new CatalogState();
   readonly runner = { isServing: true, log: { state: new DataPartitionState() } };
   readonly #pendingAppends: PromiseWithResolvers<number>[] = [];
-  readonly #seals: StaleSealRemover;
+  readonly #seals: SealedQueueReopener;
   #offset = 0;
 
   constructor() {
     const hosted = { catalog: { log: { state: this.catalog } }, data: [this.runner] };
-    this.#seals = new StaleSealRemover(hosted as unknown as HostedPartitions, (entry) => {
+    this.#seals = new SealedQueueReopener(hosted as unknown as HostedPartitions, (entry) => {
       this.appended.push(entry);
       const response = Promise.withResolvers<number>();
       this.#pendingAppends.push(response);

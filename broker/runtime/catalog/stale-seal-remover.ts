@@ -15,7 +15,7 @@ const checkIntervalMs = 1_000;
  * for example because the deleting node died. It writes the queue's definition to the catalog
  * again, which voids a late deletion.
  */
-export class StaleSealRemover {
+export class SealedQueueReopener {
   readonly #hosted: Pick<HostedPartitions, 'catalog' | 'data'>;
   readonly #appendToCatalog: (entry: IEntry) => Promise<number>;
   /** Ids of the queues that are being reopened to sends after an unfinished deletion. */

@@ -5,7 +5,7 @@ import { sumOf } from '../../../proto/shared/sum.ts';
 import type { NodeRuntime } from '../node-runtime.ts';
 import type { QueryResults } from '../queries/partition-query.ts';
 import { chartCopyQuery } from '../queries/piggybacked-queries.ts';
-import { type Clock, sleep, withinTime } from '../time/clock.ts';
+import { type Clock, sleepOn, withinTime } from '../time/clock.ts';
 import {
   ChartedPartitionState,
   decodeCharts,
@@ -58,7 +58,7 @@ export async function persistCharts(runtime: NodeRuntime, clock: Clock, data: st
       }
     }
     while (!closed.signal.aborted && shortenLargest(allCharts())) {
-      await sleep(runtime.after, 1, closed.signal);
+      await sleepOn(runtime.after, 1, closed.signal);
     }
   });
   const fetchCharts = chartsFetcher(runtime, closed.signal);
@@ -164,7 +164,7 @@ export function chartsFetcher(runtime: NodeRuntime, signal: AbortSignal, lanes =
       if (await attempt) {
         return;
       }
-      await sleep(runtime.after, asking.delayMs, signal);
+      await sleepOn(runtime.after, asking.delayMs, signal);
     }
   };
 }

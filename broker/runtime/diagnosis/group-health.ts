@@ -18,7 +18,7 @@ import { deadCountOf, deadLetterSymptoms, loadDeadLetters } from './dead-letter-
 import { failureSymptoms, hasRecentFailures, loadErrors } from './failure-symptoms.ts';
 import { limitSymptoms, loadKeys } from './limit-symptoms.ts';
 import { healthReadsMax, isOldestMoved, loadOldest } from './oldest-messages.ts';
-import { runnableSymptom } from './runnable-wait.ts';
+import { postponedWaitSymptom } from './runnable-wait.ts';
 import { loadWaits, timingSymptoms } from './waiting-times.ts';
 
 /**
@@ -104,7 +104,7 @@ export function symptomsOf(source: QuerySource, group: DeliveryGroup): Symptoms 
     timingSymptoms(source, group),
     ruleSymptom(group),
     cancelledSymptom(source, group),
-    runnableSymptom(source, group),
+    postponedWaitSymptom(source, group),
     lossSymptom(source, group),
     keptIdsSymptom(source, group),
     leaseTrendSymptom(source, group),

@@ -33,7 +33,7 @@ export async function loadOldestRunnable(
 }
 
 /** The time since which a group's oldest runnable message could run, if that message was read. */
-export function runnableSymptom(source: QuerySource, group: DeliveryGroup): Symptoms {
+export function postponedWaitSymptom(source: QuerySource, group: DeliveryGroup): Symptoms {
   const oldest = oldestCache.get(group);
   if (oldest === undefined || oldest.offset !== oldestRunnable(source, group)) {
     return {};

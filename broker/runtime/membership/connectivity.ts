@@ -13,10 +13,10 @@ import { LinkMonitor } from '../../core/cluster/connectivity/link-monitor.ts';
 import { zoneMatesOf, zonesOf } from '../../core/cluster/controller/zones.ts';
 import type { EventLog } from '../events/event-log.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
-import { type After, sleep } from '../time/clock.ts';
+import { type After, sleepOn } from '../time/clock.ts';
 import type { BaseNodeOptions } from './join-cluster.ts';
 import type { LeaderCache } from './leader-cache.ts';
-import type { SpeedMonitor } from './speed-monitor.ts';
+import type { SlowNodeMonitor } from './speed-monitor.ts';
 
 /** The shortest time between two requests to the coordinator for a proof of contact. */
 const askMs = 1_000;
@@ -28,7 +28,7 @@ interface ConnectivityDependencies extends Pick<BaseNodeOptions, 'name' | 'clock
   readonly membership: {
     readonly nodes: ReadonlyMap<string, { readonly zone?: string }>;
     readonly leaders: LeaderCache;
-    readonly speed: Pick<SpeedMonitor, 'cpu'>;
+    readonly speed: Pick<SlowNodeMonitor, 'cpu'>;
     readonly coordinator: Coordinator;
     readonly isReachable: boolean;
     readonly isSessionOver: boolean;
@@ -155,7 +155,7 @@ export class Connectivity {
       if (!isStarting() || clock.steady() > deadline) {
         break;
       }
-      await sleep(after, startPollMs);
+      await sleepOn(after, startPollMs);
     }
     this.#stage = 'watching';
   }

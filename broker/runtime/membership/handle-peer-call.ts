@@ -10,7 +10,7 @@ import { cancelHandOver, handOverLeases, type LeadingNode } from '../partition/l
 import type { CatalogRunner, QueueRunner } from '../partition/partition-runner.ts';
 import { publishInParts } from '../partition/publish-in-parts.ts';
 import type { PartitionQuery } from '../queries/partition-query.ts';
-import { countOf } from '../reply-count.ts';
+import { unwrapCountReply } from '../reply-count.ts';
 import { requireJournalCapacity } from '../store/journal.ts';
 import type { BacklogNotifier } from '../waiting/backlog-notifier.ts';
 import type { Membership } from './membership.ts';
@@ -52,7 +52,7 @@ export async function handlePeerCall(
     case 'query':
       return runtime.query(ledHere(runtime, call.partition), call.query, signal);
     case 'appendToCatalog':
-      return countOf(await runtime.catalog.request({ type: 'append', entry: call.entry }));
+      return unwrapCountReply(await runtime.catalog.request({ type: 'append', entry: call.entry }));
     case 'appendClientEntries':
       return runtime.catalogClient.appendAsLeader(call.entries);
     case 'clients':

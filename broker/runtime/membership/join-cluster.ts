@@ -22,7 +22,7 @@ import {
   storeOfAnotherNode,
 } from '../recovery/cluster-admission.ts';
 import type { MemberStore } from '../recovery/member-store.ts';
-import { type After, type Clock, sleep } from '../time/clock.ts';
+import { type After, type Clock, sleepOn } from '../time/clock.ts';
 import type { NodeClock } from '../time/node-clock.ts';
 import { ClusterFull } from './node-limit.ts';
 import { adoptedRecords } from './stored-cluster.ts';
@@ -120,7 +120,7 @@ export async function registerNode(
             `A node at ${outcome.by.address} is called ${name}, too.`,
           );
         }
-        await sleep(after, takenAgainMs);
+        await sleepOn(after, takenAgainMs);
     }
   }
 }

@@ -35,7 +35,7 @@ import { ClusterAdmission, RecordsDistrusted } from '../recovery/cluster-admissi
 import { MemberStore } from '../recovery/member-store.ts';
 import type { DiskSpaceMonitor } from '../store/disk-space-monitor.ts';
 import { ignoreFullDisk } from '../store/journal.ts';
-import type { SyncTimer } from '../store/sync-timer.ts';
+import type { SyncLatencyMeter } from '../store/sync-timer.ts';
 import { type After, withinTime } from '../time/clock.ts';
 import { ClusterClocks } from '../time/cluster-clocks.ts';
 import { Connectivity } from './connectivity.ts';
@@ -57,12 +57,12 @@ import type { PeerCall, PeerResponse } from './peer-network.ts';
 import { ReplicaOpener } from './replica-opener.ts';
 import { ReplicationFactor } from './replication-factor.ts';
 import { RetiredReplicas } from './retired-replicas.ts';
-import { SpeedMonitor } from './speed-monitor.ts';
+import { SlowNodeMonitor } from './speed-monitor.ts';
 import { prepareStandaloneStore } from './start-standalone.ts';
 
 export interface MembershipOptions extends BaseNodeOptions {
   readonly hosted: HostedPartitions;
-  readonly syncs: SyncTimer;
+  readonly syncs: SyncLatencyMeter;
   readonly cpuMs?: (() => number) | undefined;
   /** Handles a call that this node makes to itself. */
   handleCall(call: PeerCall, signal: AbortSignal): Promise<PeerResponse>;
@@ -101,8 +101,8 @@ export class Membership {
   readonly calls: PeerCalls;
   readonly peerInfo: PeerInfoCache;
   readonly replicas: ReplicaOpener;
-  readonly reach: Connectivity;
-  readonly speed: SpeedMonitor;
+  readonly connectivity: Connectivity;
+  readonly speed: SlowNodeMonitor;
   readonly clocks: ClusterClocks;
   readonly replication = new ReplicationFactor();
   /** The random id of this run of the node. */
@@ -163,8 +163,8 @@ export class Membership {
       answer: handleCall,
     });
     this.peerInfo = new PeerInfoCache(this.calls);
-    this.reach = new Connectivity({ ...options, membership: this });
-    this.speed = new SpeedMonitor({
+    this.connectivity = new Connectivity({ ...options, membership: this });
+    this.speed = new SlowNodeMonitor({
       ...options,
       nodes: () => this.#nodes,
       testWrite: () => this.admission?.testWrite(),
@@ -375,7 +375,7 @@ export class Membership {
     this.peerInfo.disconnected(node);
     const now = this.#options.clock.steady();
     this.#controller?.disconnected(node, now);
-    this.reach.check();
+    this.connectivity.check();
     this.#options.hosted.notify({ type: 'disconnected', node });
     // Elections wait for reports, so report soon. The short delay lets a peer reconnect first.
     this.#reportedAt = Math.min(this.#reportedAt, now - reportMs + reconnectMs);
@@ -399,7 +399,7 @@ export class Membership {
       copies: this.replicationFactor,
       absent: this.#absent,
       nodes: [{ name, isDraining, zone, description: own }, ...(await Promise.all(nodes))],
-      bridged: this.reach.brokenLinks,
+      bridged: this.connectivity.brokenLinks,
       remembered: (partition) => this.remembered(partition),
     };
   }
@@ -540,7 +540,7 @@ export class Membership {
     }
     const others = [...this.#nodes.keys()].filter((node) => node !== this.#options.name);
     const unreachable = new Set(others.filter((node) => this.#isUnreachable(node, now)));
-    const mustNotLead = new Set([...this.reach.mustNotLead, ...this.speed.mustNotLead]);
+    const mustNotLead = new Set([...this.connectivity.mustNotLead, ...this.speed.mustNotLead]);
     const health = { at: now, unreachable, isFull, freeBytes, mustNotLead };
     const report = nodeReport(this.#options.hosted, health);
 
@@ -573,7 +573,9 @@ export class Membership {
    */
   #relayTo(controller: string): string | undefined {
     const { featureLevel } = this.#options.hosted.catalog.log.state;
-    return featureLevel >= relayedReportsFeatureLevel ? this.reach.detourTo(controller) : undefined;
+    return featureLevel >= relayedReportsFeatureLevel
+      ? this.connectivity.detourTo(controller)
+      : undefined;
   }
 
   #sendReport(to: string, report: NodeReport): void {
@@ -625,7 +627,7 @@ export class Membership {
     const settings = options?.controller;
     // Across one broken link, the two nodes would take the role from each other for ever.
     const mayReplace = (controller: string) =>
-      !this.reach.isCutOff && !this.reach.isSeenByPeer(controller);
+      !this.connectivity.isCutOff && !this.connectivity.isSeenByPeer(controller);
     const featureLevel = () => hosted.catalog.log.state.featureLevel;
     const { coordinator } = this;
     this.#controller = new ControllerDriver({

@@ -8,7 +8,7 @@ import {
   type TimedSync,
 } from '../../core/cluster/replica/slow-store-detector.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
-import type { SyncTimer } from '../store/sync-timer.ts';
+import type { SyncLatencyMeter } from '../store/sync-timer.ts';
 import { tickMs } from '../time/ticker.ts';
 import type { BaseNodeOptions } from './join-cluster.ts';
 
@@ -20,11 +20,11 @@ const starvedSyncMs = 1_000;
 const isSameSet = (one: ReadonlySet<string>, other: ReadonlySet<string>): boolean =>
   one.size === other.size && [...one].every((node) => other.has(node));
 
-interface SpeedMonitorDependencies extends Pick<BaseNodeOptions, 'name' | 'cluster'> {
+interface SlowNodeMonitorDependencies extends Pick<BaseNodeOptions, 'name' | 'cluster'> {
   readonly hosted: Pick<HostedPartitions, 'fetching' | 'notifySlowNodes' | 'setTimerFactor'>;
   /** Returns the CPU time of the process. Without it, the node never counts as starved. */
   readonly cpuMs?: (() => number) | undefined;
-  readonly syncs: SyncTimer;
+  readonly syncs: SyncLatencyMeter;
   /** The registered nodes. */
   nodes(): ReadonlyMap<string, unknown>;
   /**
@@ -38,7 +38,7 @@ interface SpeedMonitorDependencies extends Pick<BaseNodeOptions, 'name' | 'clust
  * The speed of this node's CPU and of the stores of all nodes, and the nodes that are slow
  * (docs/internals/replication.md, rules 48 to 51, and 62).
  */
-export class SpeedMonitor {
+export class SlowNodeMonitor {
   /**
    * The slow nodes, this one included. A silent peer keeps its last verdict, so a new
    * link changes nothing.
@@ -46,10 +46,10 @@ export class SpeedMonitor {
   slowNodes: ReadonlySet<string> = new Set();
   readonly cpu = new CpuStarvationDetector(tickMs);
   #slowest: ReadonlySet<string> = new Set();
-  readonly #tools: SpeedMonitorDependencies;
+  readonly #tools: SlowNodeMonitorDependencies;
   readonly #watch = new SlowStoreDetector();
 
-  constructor(tools: SpeedMonitorDependencies) {
+  constructor(tools: SlowNodeMonitorDependencies) {
     this.#tools = tools;
   }
 

@@ -84,10 +84,10 @@ export function keyPositionOf(
 
 function keyOrderOf(
   partition: number,
-  { index, uniqueIds }: DeliveryGroup,
+  { index, uniqueJobIds }: DeliveryGroup,
   offset: number,
 ): KeyOrder | undefined {
-  const sameId = uniqueIds?.blockerOf(offset);
+  const sameId = uniqueJobIds?.blockerOf(offset);
   if (sameId !== undefined) {
     return { blockedBy: formatMessageId(partition, sameId) };
   }

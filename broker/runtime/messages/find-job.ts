@@ -4,7 +4,7 @@ import type { QueryOf, QueryResults } from '../queries/partition-query.ts';
 import { groupIn, type QuerySource } from '../queries/query-source.ts';
 import { findOldDeadJob } from './find-old-dead-job.ts';
 import { HistoryIdSearch } from './history-id-search.ts';
-import { polledJobsOf } from './polled-jobs.ts';
+import { polledJobCacheOf } from './polled-jobs.ts';
 
 /**
  * Finds the job of a queue that holds a dedup id. Without one, it finds the newest message with
@@ -16,18 +16,18 @@ export async function findJob(
   query: QueryOf<'job'>,
 ): Promise<QueryResults['job']> {
   const { group, dedupId } = query;
-  const polled = polledJobsOf(source);
+  const polled = polledJobCacheOf(source);
   const at = query.at ?? source.log.highWatermark;
   const last = polled?.lastSearch(source.log, group, dedupId);
   const searchedBelow = last?.searchedBelow ?? 0;
 
-  const { uniqueIds } = groupIn(source, group);
-  const holder = uniqueIds?.holdersOf(dedupId).at(-1)?.offset;
+  const { uniqueJobIds } = groupIn(source, group);
+  const holder = uniqueJobIds?.holdersOf(dedupId).at(-1)?.offset;
   if (holder !== undefined) {
     polled?.keepSearch(group, dedupId, {
       offset: Math.max(holder, last?.offset ?? 0),
       at,
-      searchedBelow: uniqueIds!.isSurelyNewest(holder) ? at : searchedBelow,
+      searchedBelow: uniqueJobIds!.isSurelyNewest(holder) ? at : searchedBelow,
     });
     return { offset: holder };
   }

@@ -41,13 +41,13 @@ function* matchesAmong(
   { group, prefix }: PrefixedJobsQuery,
   rows: readonly ReadRow[],
 ): Generator<PrefixedJob> {
-  const { uniqueIds } = groupIn(source, group);
+  const { uniqueJobIds } = groupIn(source, group);
   const leases = source.leader?.dispatcher(group)?.leases;
 
   for (const { offset, bytes } of rows) {
     const { message } = Entry.decode(bytes);
     const dedupId = message?.dedupId ?? '';
-    uniqueIds?.prefixes.learn(offset, dedupId);
+    uniqueJobIds?.prefixes.learn(offset, dedupId);
     if (dedupId.startsWith(prefix)) {
       yield { dedupId, isLeased: leases?.has(offset) ?? false, tokenHash: message?.tokenHash ?? 0 };
     }
@@ -56,12 +56,12 @@ function* matchesAmong(
 
 /** The offsets of the next jobs that the user may cancel, and the offset after the examined ones. */
 function candidates(source: QuerySource, query: PrefixedJobsQuery, from: number, below: number) {
-  const { uniqueIds } = groupIn(source, query.group);
-  if (uniqueIds === undefined) {
+  const { uniqueJobIds } = groupIn(source, query.group);
+  if (uniqueJobIds === undefined) {
     return { offsets: [], end: below };
   }
 
   const isOwn = ownershipPredicate(query);
-  const { offsets, end } = uniqueIds.prefixes.candidates(query.prefix, from, below, stepMax);
-  return { offsets: offsets.filter((offset) => isOwn(uniqueIds.get(offset)!)), end };
+  const { offsets, end } = uniqueJobIds.prefixes.candidates(query.prefix, from, below, stepMax);
+  return { offsets: offsets.filter((offset) => isOwn(uniqueJobIds.get(offset)!)), end };
 }

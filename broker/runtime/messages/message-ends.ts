@@ -8,7 +8,7 @@ import type { EndReport, QueryOf } from '../queries/partition-query.ts';
 import { type QuerySource, readDeadLetterCauses, readEntries } from '../queries/query-source.ts';
 import { endOfOutcome, MessageEndSearch } from './message-end-search.ts';
 import { type AwaitedMessage, isLive, MessageEndWaiters } from './message-end-waiters.ts';
-import { polledJobsOf } from './polled-jobs.ts';
+import { polledJobCacheOf } from './polled-jobs.ts';
 
 /** A leader's in-memory state for `ends` queries. The next leader rebuilds it from the log. */
 class LeaderMemory {
@@ -61,7 +61,7 @@ type Asked = AwaitedMessage | Missing;
  * Reports how messages of queues have ended, with their results. If none has ended, it first waits
  * for one.
  */
-export async function messageEnds(
+export async function awaitMessageEnds(
   source: QuerySource,
   query: QueryOf<'ends'>,
 ): Promise<EndReport[]> {
@@ -90,7 +90,7 @@ async function withMove(source: QuerySource, one: EndReport): Promise<EndReport>
   }
 
   const { search } = memoryOf(source);
-  const polled = polledJobsOf(source)!;
+  const polled = polledJobCacheOf(source)!;
   if (!polled.moves.has(offset)) {
     const wanted = { offset, queue: origin?.queue, from: offset + 1 };
     const { found } = await search.find(source, [wanted]);

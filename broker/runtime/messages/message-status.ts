@@ -24,7 +24,7 @@ import { offsetsFrom } from '../store/stored-offsets.ts';
 import { keyPositionOf, postponedFields } from './browse-group.ts';
 import { endSearchOf } from './message-ends.ts';
 import { droppedReasons, messageEventOf } from './message-event.ts';
-import { polledJobsOf } from './polled-jobs.ts';
+import { polledJobCacheOf } from './polled-jobs.ts';
 
 /**
  * The state of a message in its queue or in each subscription. Rejects with `message_gone` or
@@ -34,7 +34,7 @@ export async function messageStatus(
   source: QuerySource,
   { offset, history }: QueryOf<'status'>,
 ): Promise<QueryResults['status']> {
-  const polled = polledJobsOf(source);
+  const polled = polledJobCacheOf(source);
   const { bytes, message, publishedAt } = await readMessage(source, offset, polled?.entry(offset));
   const { state } = source.log;
   const { stream, address } = { stream: message.stream ?? 0, address: message.address ?? '' };

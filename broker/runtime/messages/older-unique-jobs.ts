@@ -42,8 +42,8 @@ async function firstDatedJob(source: QuerySource, group: number, from: number, b
 
 function firstJobFrom(source: QuerySource, group: number, offset: number): number {
   const none = Number.POSITIVE_INFINITY;
-  const { uniqueIds, dead } = groupIn(source, group);
-  const holder = uniqueIds?.firstFrom(offset) ?? none;
+  const { uniqueJobIds, dead } = groupIn(source, group);
+  const holder = uniqueJobIds?.firstFrom(offset) ?? none;
 
   const index = dead.indexFrom(offset);
   const letter = index < dead.count ? dead.offsetAt(index) : none;

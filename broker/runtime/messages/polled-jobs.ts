@@ -18,7 +18,7 @@ interface Search {
  * A leader's memory of the jobs that `status` and `find` were asked for. The oldest are
  * forgotten first.
  */
-class PolledJobs {
+class PolledJobCache {
   /** The log entries of messages that are older than the history, by offset. */
   readonly #entries = new Map<number, Uint8Array>();
   #bytes = 0;
@@ -74,12 +74,12 @@ function setNewest<Key, Value>(map: Map<Key, Value>, key: Key, value: Value): vo
   }
 }
 
-const memories = new WeakMap<object, PolledJobs>();
+const memories = new WeakMap<object, PolledJobCache>();
 
 /** The polled jobs of a partition. Undefined on a follower. */
-export function polledJobsOf({ leader }: QuerySource): PolledJobs | undefined {
+export function polledJobCacheOf({ leader }: QuerySource): PolledJobCache | undefined {
   if (leader !== undefined && !memories.has(leader)) {
-    memories.set(leader, new PolledJobs());
+    memories.set(leader, new PolledJobCache());
   }
   return leader && memories.get(leader);
 }

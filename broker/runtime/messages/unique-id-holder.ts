@@ -16,13 +16,13 @@ export function idHolderOf(
   { offset, bytes }: ReadRow,
 ): KeyOrder | undefined {
   const { keptIds } = log.state;
-  const hasIds = group.uniqueIds?.count || keptIds.has(group.id);
+  const hasIds = group.uniqueJobIds?.count || keptIds.has(group.id);
   const dedupId = hasIds && group.isRetained(offset) && Entry.decode(bytes).message?.dedupId;
   if (!dedupId) {
     return undefined;
   }
 
-  const holder = group.uniqueIds?.holdersOf(dedupId).at(-1);
+  const holder = group.uniqueJobIds?.holdersOf(dedupId).at(-1);
   if (holder !== undefined && holder.offset !== offset) {
     return { idHeldBy: formatMessageId(partition, holder.offset) };
   }

@@ -10,7 +10,7 @@ import type { PartitionRecord } from '../../core/cluster/replica/partition-recor
 import type { BaseNodeOptions } from '../membership/join-cluster.ts';
 import type { Membership } from '../membership/membership.ts';
 import type { DiskSpaceMonitor } from '../store/disk-space-monitor.ts';
-import type { SyncTimer } from '../store/sync-timer.ts';
+import type { SyncLatencyMeter } from '../store/sync-timer.ts';
 import { restMs } from '../time/ticker.ts';
 import { runnableMs } from './runnable-time.ts';
 
@@ -21,7 +21,7 @@ import { runnableMs } from './runnable-time.ts';
 const checkIntervalMs = 100;
 
 interface HealthDependencies extends Pick<BaseNodeOptions, 'name' | 'clock' | 'cluster'> {
-  readonly syncs: Pick<SyncTimer, 'typical' | 'restedMs' | 'lastStall'>;
+  readonly syncs: Pick<SyncLatencyMeter, 'typical' | 'restedMs' | 'lastStall'>;
   readonly diskSpaceMonitor: Pick<DiskSpaceMonitor, 'waitedMs'>;
 }
 

@@ -2,7 +2,7 @@ import { getHeapStatistics } from 'node:v8';
 import { limits } from '../../../proto/limits.ts';
 import { leasesFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { PlannedLeaderChange } from '../../core/partition/partition-input.ts';
-import { countOf } from '../reply-count.ts';
+import { unwrapCountReply } from '../reply-count.ts';
 import { type After, withinTime } from '../time/clock.ts';
 import type { HostedPartitions } from './hosted-partitions.ts';
 import type { QueueRunner } from './partition-runner.ts';
@@ -49,7 +49,7 @@ export async function handOverLeases(
   }
   await waitWhile(node, () => runner.leading !== undefined && !runner.isServing, handOverMs);
   const stop = !change && node.featureLevel.current >= leasesFeatureLevel ? 'member' : undefined;
-  return countOf(await runner.request({ type: 'handOver', stop, max, change }));
+  return unwrapCountReply(await runner.request({ type: 'handOver', stop, max, change }));
 }
 
 /** Ends a partition's pause for planned leader changes that were refused or abandoned. */

@@ -18,7 +18,7 @@ import { findJob } from '../messages/find-job.ts';
 import { findJobsByPrefix } from '../messages/find-jobs-by-prefix.ts';
 import { finishedMessages, historyStart } from '../messages/finished-messages.ts';
 import { readLatest } from '../messages/latest-messages.ts';
-import { messageEnds } from '../messages/message-ends.ts';
+import { awaitMessageEnds } from '../messages/message-ends.ts';
 import { locateMessage, messageStatus } from '../messages/message-status.ts';
 import { endOfOlderJobs } from '../messages/older-unique-jobs.ts';
 import { matchesAmong, matchesPage } from '../messages/search-matches.ts';
@@ -27,8 +27,8 @@ import { inboxCounts, readInboxes } from '../mqtt/read-inboxes.ts';
 import { readRetained } from '../mqtt/retained-pages.ts';
 import { storedBytes } from '../quotas/stored-bytes.ts';
 import { scheduleParts } from '../schedules/schedule-progress.ts';
-import { addressQueryHandlers } from '../topics/address-pages.ts';
-import { readLive } from '../topics/live-pages.ts';
+import { addressTreeHandlers } from '../topics/address-pages.ts';
+import { tailTopics } from '../topics/live-pages.ts';
 import { readNewest, readTopicPage } from '../topics/topic-pages.ts';
 import type { PartitionQuery, QueryOf, QueryResultOf } from './partition-query.ts';
 import type { QuerySource } from './query-source.ts';
@@ -65,7 +65,7 @@ const handlers: { readonly [T in PartitionQuery['type']]: QueryHandler<QueryOf<T
   suspects: suspectGroups,
   incidents: storedIncidents,
   status: messageStatus,
-  ends: messageEnds,
+  ends: awaitMessageEnds,
   locate: locateMessage,
   unfinished: readUnfinished,
   endOfOlderJobs,
@@ -75,8 +75,8 @@ const handlers: { readonly [T in PartitionQuery['type']]: QueryHandler<QueryOf<T
   newest: readNewest,
   latest: readLatest,
   retained: readRetained,
-  ...addressQueryHandlers,
-  live: readLive,
+  ...addressTreeHandlers,
+  live: tailTopics,
 };
 
 /**

@@ -42,7 +42,7 @@ import type { EventLog } from '../events/event-log.ts';
 import type { PeerNetwork } from '../membership/peer-network.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 import { ignoreFullDisk } from '../store/journal.ts';
-import { type After, sleep, withinTime } from '../time/clock.ts';
+import { type After, sleepOn, withinTime } from '../time/clock.ts';
 import type { MemberStore } from './member-store.ts';
 import { reportReplica } from './report-replica.ts';
 import {
@@ -182,7 +182,7 @@ export class ClusterAdmission {
         this.#say(fullText);
       }
       if (verdict !== 'adopt' || !isDone) {
-        await sleep(after, pollMs);
+        await sleepOn(after, pollMs);
       }
     }
   }
@@ -501,7 +501,7 @@ export class ClusterAdmission {
       this.#say(notKeptText(partitions, error.message)),
     );
     if (file === undefined) {
-      return sleep(after, keepAgainMs);
+      return sleepOn(after, keepAgainMs);
     }
     events.record('copies_set_aside', { partitions: partitions.join(', '), file });
     await store.remove(partitions);

@@ -16,7 +16,7 @@ import type { PartitionLog } from '../../core/log/partition-log.ts';
 import { readStoredCluster } from '../membership/stored-cluster.ts';
 import { ignoreFullDisk } from '../store/journal.ts';
 import { type CommitMetadata, replicasOf, StoreMetadata } from '../store/store-metadata.ts';
-import { type After, sleep } from '../time/clock.ts';
+import { type After, sleepOn } from '../time/clock.ts';
 
 const paddingAtOnce = 10_000;
 const removeAgainMs = 1_000;
@@ -170,7 +170,7 @@ export class MemberStore {
       if (this.holds(partition)) {
         return false;
       }
-      await sleep(after, removeAgainMs);
+      await sleepOn(after, removeAgainMs);
     }
     return true;
   }

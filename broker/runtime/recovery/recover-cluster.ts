@@ -18,7 +18,7 @@ import {
   type OperatorFacts,
   RecoveryRefusal,
 } from '../../core/cluster/recovery/survey-stores.ts';
-import { type After, sleep } from '../time/clock.ts';
+import { type After, sleepOn } from '../time/clock.ts';
 import { moveText } from './wait-reason-text.ts';
 
 export interface RecoveryOptions extends OperatorFacts {
@@ -163,7 +163,7 @@ async function collectReports(
   let reports: readonly StoreReport[] = [];
   let said = '';
   for (let waitedMs = 0; ; waitedMs += pollMs) {
-    await sleep(after, pollMs);
+    await sleepOn(after, pollMs);
     const view = await inspect(calls);
     const { announcements } = view;
     if (view.request?.id !== request.id) {

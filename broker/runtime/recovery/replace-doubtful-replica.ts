@@ -2,7 +2,7 @@ import { isMember, type VersionedRecord } from '../../core/cluster/replica/parti
 import type { EventLog } from '../events/event-log.ts';
 import type { PeerCalls } from '../membership/peer-calls.ts';
 import { ignoreFullDisk } from '../store/journal.ts';
-import { type After, sleep } from '../time/clock.ts';
+import { type After, sleepOn } from '../time/clock.ts';
 import type { MemberStore } from './member-store.ts';
 
 interface ReplaceDependencies {
@@ -47,7 +47,7 @@ export async function replaceDoubtfulReplica(
       events.record('log_cut', { partition, entries: end - floor, reason });
       break;
     }
-    await sleep(after, askAgainMs);
+    await sleepOn(after, askAgainMs);
   }
   // If the disk is full, a later write of the metadata catches up.
   const doubtful = store.metadata.doubtful.filter((other) => other !== partition);

@@ -15,7 +15,7 @@ export interface EarlyTrim {
 const reportMs = 3_600_000;
 
 /** Counts the early trims of the partitions that this node leads, and reports them as an event. */
-export class EarlyTrims {
+export class EarlyTrimReporter {
   count = 0;
   readonly #events: Pick<EventLog, 'record'>;
   #reportAt = Number.NEGATIVE_INFINITY;

@@ -8,7 +8,7 @@ import {
   StorageError,
 } from '../../../storage-adapters/storage-adapter.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { SyncTimer } from './sync-timer.ts';
+import type { SyncLatencyMeter } from './sync-timer.ts';
 
 /**
  * A partition that writes through the journal. It is notified of the result of each write, in
@@ -51,7 +51,7 @@ export class Journal {
   readonly #storage: StorageAdapter;
   readonly #onFailure: (error: Error) => void;
   readonly #onWritten: (seconds: number, bytes: number) => void;
-  readonly #syncs: SyncTimer | undefined;
+  readonly #syncs: SyncLatencyMeter | undefined;
   #waiting: Item[] = [];
   #writing: Promise<void> | undefined;
   #failed = false;
@@ -72,7 +72,7 @@ export class Journal {
     storage: StorageAdapter,
     onFailure: (error: Error) => void,
     onWritten: (seconds: number, bytes: number) => void = () => {},
-    syncs?: SyncTimer,
+    syncs?: SyncLatencyMeter,
   ) {
     this.#storage = storage;
     this.#onFailure = onFailure;

@@ -2,7 +2,7 @@ import { sumOf } from '../../../proto/shared/sum.ts';
 import { type StorageAdapter, StorageError } from '../../../storage-adapters/storage-adapter.ts';
 import { emergencyBytes, emergencyFloorBytes } from '../../core/cluster/replica/writable-space.ts';
 import { emptyLog, type StoredLog } from '../../core/log/partition-log.ts';
-import { type After, sleep } from '../time/clock.ts';
+import { type After, sleepOn } from '../time/clock.ts';
 import { type DiskSpaceMonitor, remeasureFraction } from './disk-space-monitor.ts';
 import { ignoreFullDisk } from './journal.ts';
 import { type SnapshotChunk, storeChunks } from './snapshot.ts';
@@ -57,7 +57,7 @@ export async function receiveSnapshot(
 
   // The store refuses other writes to the partition until the installation is cancelled.
   while (!(await storage.truncate(partition, 0).then(() => true, ignoreFullDisk))) {
-    await sleep(after, cancelAgainMs);
+    await sleepOn(after, cancelAgainMs);
   }
   return { ...emptyLog, ...(cancelledFreeBytes !== undefined && { cancelledFreeBytes }) };
 }

@@ -1,10 +1,10 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { SyncTimer } from './sync-timer.ts';
+import { SyncLatencyMeter } from './sync-timer.ts';
 
 function timerRig() {
   const time = { now: 0, busyMs: 0 };
-  const timer = new SyncTimer({ steady: () => time.now }, () => time.busyMs);
+  const timer = new SyncLatencyMeter({ steady: () => time.now }, () => time.busyMs);
   const write = (ms: number, busyMs = 0) => {
     const end = timer.begin(7);
     time.now += ms;

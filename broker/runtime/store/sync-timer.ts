@@ -17,7 +17,7 @@ interface Begun {
 }
 
 /** Times the synced writes to a node's store. */
-export class SyncTimer {
+export class SyncLatencyMeter {
   /** The last finished write during which the store stalled. */
   lastStall: FinishedSync | undefined;
   readonly #clock: Pick<Clock, 'steady'>;

@@ -1,7 +1,7 @@
 import { getEventListeners } from 'node:events';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type After, sleep, withinTime } from './clock.ts';
+import { type After, sleepOn, withinTime } from './clock.ts';
 
 /** Timers that fire only when the test says so. */
 function manualTimers() {
@@ -92,8 +92,8 @@ for (const end of [
 test('a sleep ends when its time is up or its signal aborts', async () => {
   const { after, fire, delays } = manualTimers();
   const abort = new AbortController();
-  const whole = sleep(after, 10);
-  const aborted = sleep(after, 20, abort.signal);
+  const whole = sleepOn(after, 10);
+  const aborted = sleepOn(after, 20, abort.signal);
   assert.equal(delays(), [10, 20]);
   abort.abort();
   await aborted;

@@ -115,6 +115,6 @@ export function withinTime<T>(
 }
 
 /** Resolves after `delayMs`, or as soon as `signal` aborts. */
-export function sleep(after: After, delayMs: number, signal?: AbortSignal): Promise<void> {
+export function sleepOn(after: After, delayMs: number, signal?: AbortSignal): Promise<void> {
   return withinTime(after, delayMs, () => {}, signal);
 }

@@ -1,6 +1,6 @@
 import { joinWords } from '../../../proto/shared/text/join-words.ts';
 import type { EventLog } from '../events/event-log.ts';
-import { type After, sleep } from './clock.ts';
+import { type After, sleepOn } from './clock.ts';
 import {
   clocksAgree,
   isMajority,
@@ -112,7 +112,7 @@ export class ClusterClocks {
     const deadline = clock.steady() + startMs;
     this.check();
     while (!clock.isConfirmed && hasPeers() && clock.steady() < deadline) {
-      await sleep(this.#tools.after, startPollMs);
+      await sleepOn(this.#tools.after, startPollMs);
     }
   }
 

@@ -14,7 +14,7 @@ const valueBytesMax = 1024 * 1024;
  * The query handlers of a partition's leader for the address tree. The leader keeps no state for
  * them.
  */
-export const addressQueryHandlers = {
+export const addressTreeHandlers = {
   topicSpans(
     { log: { state } }: QuerySource,
     { ids }: QueryOf<'topicSpans'>,

@@ -11,7 +11,7 @@ const pageLimit = { rows: 2_000, bytes: 1024 * 1024 };
  * Reads the next committed topic messages, and waits if there is none. It reads the log and not the
  * topics' indexes, because the log still has messages that a short retention has just dropped.
  */
-export async function readLive(
+export async function tailTopics(
   source: QuerySource,
   query: QueryOf<'live'>,
 ): Promise<QueryResults['live']> {

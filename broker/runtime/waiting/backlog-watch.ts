@@ -18,7 +18,7 @@ import type { PeerCalls } from '../membership/peer-calls.ts';
 import type { After } from '../time/clock.ts';
 import { WaitingReceives } from './waiting-receives.ts';
 import type { BacklogNotice, WatchedGroup, WatchResponse } from './watch-calls.ts';
-import { WatchLink } from './watch-link.ts';
+import { BacklogLongPoll } from './watch-link.ts';
 
 /** The interval at which leaders learn of changes among the waiting workers. */
 const reportMs = 1_000;
@@ -40,7 +40,7 @@ interface WatchingNode {
 export class BacklogWatch {
   readonly #node: WatchingNode;
   readonly #lines = new Map<number, WaitingReceives>();
-  readonly #links = new Map<string, WatchLink>();
+  readonly #links = new Map<string, BacklogLongPoll>();
   #polled = new Set<number>();
   #serial = 0;
   #reportAt = 0;
@@ -187,7 +187,7 @@ export class BacklogWatch {
     }
   }
 
-  #linkTo(leader: string): WatchLink {
+  #linkTo(leader: string): BacklogLongPoll {
     const known = this.#links.get(leader);
     if (known !== undefined) {
       return known;
@@ -196,7 +196,7 @@ export class BacklogWatch {
     const { after, membership, now } = this.#node;
     // The count starts from the time, so that a late call of an earlier process fits no watch.
     this.#serial ||= Math.floor(now);
-    const link = new WatchLink({
+    const link = new BacklogLongPoll({
       after,
       nextSerial: () => ++this.#serial,
       ask: (request, signal) =>

@@ -1,4 +1,4 @@
-import { type After, sleep, withinTime } from '../time/clock.ts';
+import { type After, sleepOn, withinTime } from '../time/clock.ts';
 import {
   type BacklogNotice,
   repeatMs,
@@ -11,7 +11,7 @@ const timeoutMs = 2 * repeatMs;
 /** The delay after a watch could not be started. */
 const retryMs = 500;
 
-export interface WatchLinkOwner {
+export interface BacklogLongPollOwner {
   readonly after: After;
   nextSerial(): number;
   ask(request: WatchRequest, signal: AbortSignal): Promise<WatchResponse>;
@@ -24,8 +24,8 @@ export interface WatchLinkOwner {
 }
 
 /** Keeps one watch call open at one leading node. */
-export class WatchLink {
-  readonly #owner: WatchLinkOwner;
+export class BacklogLongPoll {
+  readonly #owner: BacklogLongPollOwner;
   /** The subscriptions that the next call must describe. */
   readonly #changed = new Set<number>();
   /** The partitions for which the node sends notices. Undefined until the first call ends. */
@@ -34,7 +34,7 @@ export class WatchLink {
   #withdrawal = new AbortController();
   readonly #closing = new AbortController();
 
-  constructor(owner: WatchLinkOwner) {
+  constructor(owner: BacklogLongPollOwner) {
     this.#owner = owner;
     void this.#run();
   }
@@ -79,7 +79,7 @@ export class WatchLink {
       } else {
         this.#led = [];
         owner.onNotices([]);
-        await sleep(owner.after, retryMs, closed);
+        await sleepOn(owner.after, retryMs, closed);
       }
     }
   }

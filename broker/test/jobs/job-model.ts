@@ -314,7 +314,7 @@ export class JobModel {
         `job ${job.offset} is ready beside the holder of its id`,
       );
       assert.is(
-        group.uniqueIds?.get(job.offset) !== undefined,
+        group.uniqueJobIds?.get(job.offset) !== undefined,
         job.holdsId,
         `whether job ${job.offset} holds its id`,
       );

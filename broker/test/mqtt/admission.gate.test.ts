@@ -1,7 +1,7 @@
 import type { IConnectPacket } from 'mqtt-packet';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Throttle } from '../../auth/throttle.ts';
+import { KeyedRateLimiter } from '../../auth/throttle.ts';
 import { bridgeStateName } from '../../listeners/mqtt/bridge-states.ts';
 import type { MqttService } from '../../listeners/mqtt/mqtt-service.ts';
 import { waitUntil } from '../rig/wait-until.ts';
@@ -187,7 +187,7 @@ scenario(
     const { log } = (node.router.clients.local as MqttService).context;
     using _log = replace(log, 'info', (fields: unknown) => lines.push(JSON.stringify(fields)));
     // Earlier tests may have used up the log lines of this address.
-    using _limit = replace(Throttle.prototype, 'waitMs', () => 0);
+    using _limit = replace(KeyedRateLimiter.prototype, 'waitMs', () => 0);
     await node.connect({ clientId: 'plug', username: 'typed-password' });
     await node.connect({ clientId: 'gate', will: willOn('$SYS/gate') });
     assert.match(lines[0]!, /^{"client":"plug","from"/);
@@ -223,10 +223,14 @@ test('a setting lets unknown users in as the anonymous user, but no wrong passwo
 test('while publishers use up the rate limit, clients connect, and a slowed message lands before the will', () =>
   withMqttNode({ rateLimit: 5 }, async (node) => {
     const token = await tokenFor(node, 'door', 'publish');
-    const { waitMs } = Throttle.prototype;
-    using _ = replace(Throttle.prototype, 'waitMs', function (this: Throttle, key: string) {
-      return key === 'ana' ? 3_600_000 : waitMs.call(this, key);
-    });
+    const { waitMs } = KeyedRateLimiter.prototype;
+    using _ = replace(
+      KeyedRateLimiter.prototype,
+      'waitMs',
+      function (this: KeyedRateLimiter, key: string) {
+        return key === 'ana' ? 3_600_000 : waitMs.call(this, key);
+      },
+    );
     const clients = await Promise.all(numbers(7).map(() => node.connect()));
     assert.equal(new Set(clients.map(({ connack }) => connack.reasonCode)), new Set([0]));
     await clients[0]!.subscribe('door');

@@ -186,7 +186,7 @@ testUsers(
     await subscribeAndLeave(fay, 'a', share);
     await fay.publish(`${cam}/door`, 'kept');
     await node.call('PATCH', `/users/${eve.name}`, { disabled: true });
-    await node.router.shareGroups.check();
+    await node.router.shareGroupLifecycle.check();
     assert.is((await usedBy(fay)).maxQueues, 1);
     assert.equal(await (await fay.connect(stays('a'))).payloads(1), ['kept']);
   },

@@ -319,7 +319,7 @@ scenario(
     await member.disconnect();
     await (await node.connect()).publish('shifts', 'waited');
     for (const _ of numbers(4)) {
-      await node.router.shareGroups.check();
+      await node.router.shareGroupLifecycle.check();
     }
     assert.equal(await (await node.connect(session)).payloads(1), ['waited']);
   },

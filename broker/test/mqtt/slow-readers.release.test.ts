@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
 import { mqttLimits } from '../../listeners/mqtt/mqtt-limits.ts';
 import { packetItemsMax } from '../../listeners/mqtt/packets/decode.ts';
-import { Subscriber } from '../../listeners/mqtt/subscriber.ts';
+import { LiveSubscriber } from '../../listeners/mqtt/subscriber.ts';
 import { timeSliceMax } from '../../listeners/mqtt/time-sliced-loop.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { admin, ana, type MqttNode, numbers, replace, testsOnOneNode } from './mqtt-node.ts';
@@ -161,11 +161,11 @@ scenario(
 /** Counts the most calls of a method in one tick of the event loop. */
 function watchCalls(method: 'add' | 'remove' | 'offer') {
   const calls = { all: 0, inTick: 0, most: 0 };
-  const original = Subscriber.prototype[method] as (...values: unknown[]) => unknown;
+  const original = LiveSubscriber.prototype[method] as (...values: unknown[]) => unknown;
   const replaced = replace(
-    Subscriber.prototype,
+    LiveSubscriber.prototype,
     method,
-    function (this: Subscriber, ...values: unknown[]) {
+    function (this: LiveSubscriber, ...values: unknown[]) {
       if (calls.inTick++ === 0) {
         setImmediate(() => (calls.inTick = 0));
       }

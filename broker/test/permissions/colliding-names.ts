@@ -91,7 +91,7 @@ export class CollidingNames {
       }
     }
     for (const _ of numbers(this.#random.pick([1, 1, 4]))) {
-      await router.shareGroups.check();
+      await router.shareGroupLifecycle.check();
     }
     await router.quotas.countBytes();
     for (const debt of this.#debts) {

@@ -215,7 +215,7 @@ testTeams(
       await report(shop + topic);
     }
     for (const _ of numbers(4)) {
-      await node.router.shareGroups.check();
+      await node.router.shareGroupLifecycle.check();
     }
     await leaver.ping();
     assert.equal([leaver.packets, (await groupOf(teams)).counts.acked], [[], 0]);
@@ -229,7 +229,7 @@ testTeams(
     const { node, ana, leo, shop, lab, level, report } = teams;
     const accepted = async (topic: string) => {
       for (const _ of numbers(4)) {
-        await node.router.shareGroups.check();
+        await node.router.shareGroupLifecycle.check();
       }
       await report(topic);
       return (await groupOf(teams)).counts.accepted;
@@ -275,7 +275,7 @@ for (const first of ['ana', 'ben'] as const) {
         await member.disconnect();
       }
       for (const _ of numbers(4)) {
-        await node.router.shareGroups.check();
+        await node.router.shareGroupLifecycle.check();
       }
       await report(`${shop}a`);
       const messages = numbers(500).map((payload) => ({ path: level, payload }));

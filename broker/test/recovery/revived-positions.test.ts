@@ -2,7 +2,10 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import type { MessageSupplier } from '../../listeners/mqtt/outbox.ts';
-import { type PumpedClient, SessionPump } from '../../listeners/mqtt/session-pump.ts';
+import {
+  type PersistentSessionClient,
+  PersistentSessionSender,
+} from '../../listeners/mqtt/session-pump.ts';
 import type { NodeRouter } from '../../router/node-router.ts';
 import { SimulatedCluster } from './simulated-cluster.ts';
 
@@ -48,7 +51,7 @@ class Cluster {
   async connect() {
     const device = { payloads: [] as string[], ends: [] as string[], acks: [] as (() => void)[] };
     const owners: MessageSupplier[] = [];
-    const outbox: PumpedClient['outbox'] = {
+    const outbox: PersistentSessionClient['outbox'] = {
       inFlight: 0,
       inFlightMax: 100,
       hasCapacityFor: () => true,
@@ -82,7 +85,7 @@ class Cluster {
         [{ filter: 'news', qos: 1, flags: 0, subscriptionId: 0, routes }],
         [],
       );
-      const pump: SessionPump = new SessionPump(session, {
+      const pump: PersistentSessionSender = new PersistentSessionSender(session, {
         outbox,
         subscriptions: { match: () => ({ qos: 1, retain: false, subscriptionIds: [] }) },
         memory: { add() {}, hasRoom: () => true },

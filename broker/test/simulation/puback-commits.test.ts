@@ -3,7 +3,10 @@ import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
 import { canonicalFiltersOf } from '../../core/routing/topic-filter.ts';
 import type { MessageSupplier } from '../../listeners/mqtt/outbox.ts';
-import { type PumpedClient, SessionPump } from '../../listeners/mqtt/session-pump.ts';
+import {
+  type PersistentSessionClient,
+  PersistentSessionSender,
+} from '../../listeners/mqtt/session-pump.ts';
 import type { NodeRouter } from '../../router/node-router.ts';
 import { withLimits } from '../../router/test/mqtt-calls.ts';
 import { calmCluster } from './scenarios/calm-cluster.ts';
@@ -11,10 +14,10 @@ import type { SimulatedNode } from './simulated-node.ts';
 import { Simulation } from './simulation.ts';
 
 /** A client that responds to each message with a PUBACK at once. */
-function ackingClient(): PumpedClient {
+function ackingClient(): PersistentSessionClient {
   let source: MessageSupplier;
   let lastId = 0;
-  const outbox: PumpedClient['outbox'] = {
+  const outbox: PersistentSessionClient['outbox'] = {
     inFlight: 0,
     inFlightMax: 20,
     hasCapacityFor: () => true,
@@ -61,7 +64,7 @@ class Cluster extends Simulation {
       await session.subscribe([{ ...filter, routes: canonicalFiltersOf('home')! }], []);
       this.#session = session.id;
 
-      const pump = new SessionPump(session, ackingClient());
+      const pump = new PersistentSessionSender(session, ackingClient());
       await pump.restore();
       pump.start();
     });

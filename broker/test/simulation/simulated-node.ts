@@ -303,7 +303,7 @@ export class SimulatedNode {
           () => ({
             ...clock.told,
             freeBytes: this.#boot?.runtime.freeBytes,
-            reach: this.#boot?.runtime.reach.forHeartbeat,
+            reach: this.#boot?.runtime.connectivity.forHeartbeat,
             pace: this.#boot?.runtime.membership.speed.forHeartbeat,
           }),
           () => this.#boot?.runtime.membership.admission?.timeline.id ?? '',

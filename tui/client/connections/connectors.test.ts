@@ -5,7 +5,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { replace } from '../../../broker/test/mqtt/mqtt-node.ts';
-import { Connectors, connectTimeoutMs } from './connectors.ts';
+import { AdaptiveTimeoutConnectors, connectTimeoutMs } from './connectors.ts';
 
 test('a TLS handshake that has timed out gives the next one more time, until one is quick', async () => {
   using _usual = replace(connectTimeoutMs, 'usual', 200);
@@ -14,7 +14,7 @@ test('a TLS handshake that has timed out gives the next one more time, until one
   await once(silent.listen(0, '127.0.0.1'), 'listening');
 
   const port = String((silent.address() as AddressInfo).port);
-  const connectors = new Connectors({});
+  const connectors = new AdaptiveTimeoutConnectors({});
   const outcomeOf = (protocol: string) =>
     new Promise<string>((resolve) => {
       connectors.build()({ protocol, hostname: '127.0.0.1', port }, (error, socket) => {

@@ -12,7 +12,7 @@ export const connectTimeoutMs = { usual: 3_000, slowNode: 60_000 };
  * waits until the node accepts the connection. If an overloaded node needs longer than the timeout,
  * it only ever meets abandoned connections. So a slow handshake gives the next one more time.
  */
-export class Connectors {
+export class AdaptiveTimeoutConnectors {
   readonly #options: buildConnector.BuildOptions;
   #isNodeSlow = false;
 

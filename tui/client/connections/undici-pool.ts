@@ -6,7 +6,7 @@ import { type buildConnector, Pool, ProxyAgent } from 'undici/index.js';
 import { callSocket } from '../../../proto/calls/call-socket.ts';
 import { certificatesOf } from '../../../proto/shared/text/pem-text.ts';
 import type { NodeRoute, OpenPool } from './connection-pool.ts';
-import { type Connector, Connectors, connectTimeoutMs } from './connectors.ts';
+import { AdaptiveTimeoutConnectors, type Connector, connectTimeoutMs } from './connectors.ts';
 import { proxyFor } from './env-proxy.ts';
 import { type OpenConnections, RestPool } from './rest-pool.ts';
 import { SocketPool } from './socket-pool.ts';
@@ -32,7 +32,7 @@ export function undiciPools(ca?: string, transport: 'auto' | 'rest' = 'auto'): O
   };
   return (path) => {
     const uri = proxyFor(path.origin);
-    const connectors = new Connectors(connect);
+    const connectors = new AdaptiveTimeoutConnectors(connect);
     const sockets = new Set<Socket>();
     const open: OpenConnections = (own) =>
       uri

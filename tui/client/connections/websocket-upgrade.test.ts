@@ -10,12 +10,12 @@ import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-direc
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { callSocket } from '../../../proto/calls/call-socket.ts';
 import { ScriptedSockets } from '../test/scripted-sockets.ts';
-import { Connectors } from './connectors.ts';
+import { AdaptiveTimeoutConnectors } from './connectors.ts';
 import { upgradeToWebSocket } from './websocket-upgrade.ts';
 
 /** Resolves with `granted`, or with the message of the error. */
 const outcomeOf = (url: URL, options: object, token: string) =>
-  upgradeToWebSocket(url, new Connectors(options), token).then(
+  upgradeToWebSocket(url, new AdaptiveTimeoutConnectors(options), token).then(
     (socket) => socket.destroy() ?? 'granted',
     (error) => error.message,
   );
@@ -75,7 +75,11 @@ test('a socket over TLS needs a known CA and the correct host name', () =>
       new URL(`https://${host}:${(server.address() as AddressInfo).port}/v1/socket`);
     const ca = readFileSync(made.ca, 'utf8');
     try {
-      const socket = await upgradeToWebSocket(urlOf('127.0.0.1'), new Connectors({ ca }), 't');
+      const socket = await upgradeToWebSocket(
+        urlOf('127.0.0.1'),
+        new AdaptiveTimeoutConnectors({ ca }),
+        't',
+      );
       await waitUntil('the echo is read', () => socket.receivedCount > 1);
       assert.ok(socket.isUsable);
       socket.destroy();

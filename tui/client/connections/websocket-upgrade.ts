@@ -3,7 +3,7 @@ import type { Socket } from 'node:net';
 import { acceptKeyOf, callSocket } from '../../../proto/calls/call-socket.ts';
 import { userAgent } from '../transport/http-exchange.ts';
 import { CallSocket } from './call-socket.ts';
-import type { Connectors } from './connectors.ts';
+import type { AdaptiveTimeoutConnectors } from './connectors.ts';
 
 /** How long the upgrade and the echo after it may stall. */
 const stallMs = 60_000;
@@ -21,7 +21,7 @@ const readBuffer = Buffer.allocUnsafe(65_536);
  */
 export function upgradeToWebSocket(
   url: URL,
-  connectors: Connectors,
+  connectors: AdaptiveTimeoutConnectors,
   token: string,
 ): Promise<CallSocket> {
   return new Promise((resolve, reject) => {

@@ -119,7 +119,7 @@ async function listAll<Page extends { readonly cursor?: string }>(
   return convert(page).concat(page.cursor ? await listAll(source, call, convert, page.cursor) : []);
 }
 
-export function callsByKind(
+export function definitionCrudCalls(
   api: DefinitionClients,
   call: CallOptions,
 ): Record<DefinitionKind, KindCalls> {

@@ -9,7 +9,7 @@ import { ignoreErrorCode } from '../resources/create-if-not-exists.ts';
 import { printRejection } from '../safe-callbacks.ts';
 import { retryIfResponseLost } from '../transport/retry-lost-response.ts';
 import type { CallOptions } from '../transport/transport.ts';
-import { callsByKind, type DefinitionClients } from './calls-by-kind.ts';
+import { type DefinitionClients, definitionCrudCalls } from './calls-by-kind.ts';
 import { checkDefinitions } from './check-definitions.ts';
 import {
   type DefinitionSet,
@@ -205,7 +205,7 @@ export class Definitions {
     if (change.action !== 'delete') {
       return change;
     }
-    const calls = callsByKind(this.#api, options)[change.kind];
+    const calls = definitionCrudCalls(this.#api, options)[change.kind];
     const reason = await retryIfResponseLost(async () => calls.remove?.(change.name))
       .catch(ignoreErrorCode(`${change.kind}_not_found`))
       .catch(reasonIfInUse);
@@ -217,7 +217,7 @@ export class Definitions {
     me: string,
     options: CallOptions,
   ): Promise<void> {
-    const calls = callsByKind(this.#api, options)[kind];
+    const calls = definitionCrudCalls(this.#api, options)[kind];
     const { owner, ...values } = Object.fromEntries(
       fields.map(({ field, to }) => [field, to instanceof Secret ? to.reveal() : to]),
     );
@@ -254,7 +254,7 @@ export class Definitions {
       this.#api.users.rights({}, options),
     ]);
     const isAdmin = actions.includes('manageUsers');
-    const calls = callsByKind(this.#api, options);
+    const calls = definitionCrudCalls(this.#api, options);
     const existing = new Map<string, ExistingDefinition>();
     for (const kind of readableKinds(isAdmin)) {
       for (const found of await calls[kind].list()) {

@@ -5,7 +5,7 @@ import { HighChurnMap } from '../../../proto/shared/high-churn-map.ts';
 import { ChasquiError, errorOfItem } from '../chasqui-error.ts';
 import type { GroupMessages } from '../resources/group-messages.ts';
 import { encodeJson, invalidFieldError } from '../send/encode-json.ts';
-import { Aborter } from '../transport/aborter.ts';
+import { LightAbortController } from '../transport/aborter.ts';
 import { callAfter } from '../transport/timers.ts';
 import { cancellationError, type Interruption, JobRun, lostLeaseError } from '../worker/job-run.ts';
 import { activeHeartbeats, isSelfSettled } from '../worker/self-settled-jobs.ts';
@@ -56,7 +56,7 @@ export class LeaseHeartbeat {
   /** The end of the backoff for each optional part of a request. A check has only the lease. */
   readonly #pausedUntil = { checks: 0, progress: 0 };
   #timer: { readonly at: number; readonly cancel: () => void } | undefined;
-  #aborter = new Aborter();
+  #aborter = new LightAbortController();
   #hasWarned = false;
 
   constructor(group: string, messages: Pick<GroupMessages, 'settle' | 'stateOf'>) {
@@ -144,7 +144,7 @@ export class LeaseHeartbeat {
       this.#remove(key);
     }
     this.#aborter.abort(noResponse());
-    this.#aborter = new Aborter();
+    this.#aborter = new LightAbortController();
   }
 
   #track(message: ReceivedMessage): Tracked {

@@ -3,14 +3,14 @@ import { limits } from '../../../proto/limits.ts';
 import type { GroupMessages } from '../resources/group-messages.ts';
 import type { AbortSignalLike } from '../transport/aborter.ts';
 import { Fetcher, type FetcherOptions } from './fetcher.ts';
-import type { OwnerGuard } from './owner-guard.ts';
+import type { GroupOwnerGuard } from './owner-guard.ts';
 import { PendingHolds } from './pending-holds.ts';
 import { ReceivedMessage } from './received-message.ts';
 import type { Settlement } from './settlement.ts';
 import type { Settler } from './settler.ts';
 
 export interface PrefetcherOptions extends FetcherOptions {
-  readonly guard: OwnerGuard;
+  readonly guard: GroupOwnerGuard;
   /** Returns the messages that the program may see, and settles the others. */
   readonly admit?: ((messages: ReceivedMessage[]) => Promise<ReceivedMessage[]>) | undefined;
 }

@@ -4,7 +4,7 @@ import { HighChurnMap } from '../../../proto/shared/high-churn-map.ts';
 import { ChasquiError, errorOfItem } from '../chasqui-error.ts';
 import { GroupMessages, releaseTimeoutMs } from '../resources/group-messages.ts';
 import { Batcher } from '../send/batcher.ts';
-import { Aborter } from '../transport/aborter.ts';
+import { LightAbortController } from '../transport/aborter.ts';
 import { type Backoff, backoffMs } from '../transport/backoff.ts';
 import { isTemporaryRefusal, mayHaveHappened } from '../transport/retry-rules.ts';
 import { callAfter, sleep } from '../transport/timers.ts';
@@ -78,7 +78,7 @@ export class Settler {
   /** A worker's acks that have no outcome yet, by the id of their message. */
   readonly #acks = new HighChurnMap<string, Pending>();
   /** Ends the open requests and retry delays. */
-  #aborter = new Aborter();
+  #aborter = new LightAbortController();
   #hurry: { readonly since: number; readonly ms: number; readonly cancel: () => void } | undefined;
 
   constructor(group: string, messages: GroupMessages, options: SettlerOptions) {
@@ -142,7 +142,7 @@ export class Settler {
     this.#hurry?.cancel();
     const cancel = callAfter(ms, () => {
       const open = this.#aborter;
-      this.#aborter = new Aborter();
+      this.#aborter = new LightAbortController();
       const detail = 'The worker stopped before a node answered.';
       open.abort(new ChasquiError('outcome_unknown', { detail }));
     });

@@ -22,7 +22,7 @@ import type { Reason } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import type { Incident } from '../../../proto/shared/diagnosis/incidents/incidents.ts';
 import { knownOptions, type MethodUsage } from '../known-options.ts';
 import type { ReceiveOptions } from '../receive/fetcher.ts';
-import { type GroupIdentity, OwnerGuard } from '../receive/owner-guard.ts';
+import { type GroupIdentity, GroupOwnerGuard } from '../receive/owner-guard.ts';
 import type { PayloadValidator } from '../receive/payload-schema.ts';
 import { Prefetcher } from '../receive/prefetcher.ts';
 import { ReceiveLoop } from '../receive/receive-loop.ts';
@@ -475,7 +475,7 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
     const { backoff, timeoutMs, wasServed } = this.#receiving;
     const check = this.#check;
     const admit = check && ((received: ReceivedMessage[]) => check.keepFitting(received, options));
-    const guard = new OwnerGuard(group, () => Groups.definition(this.#groups, this.name));
+    const guard = new GroupOwnerGuard(group, () => Groups.definition(this.#groups, this.name));
     return new Prefetcher(this.name, messages, settler, {
       ...options,
       signal,

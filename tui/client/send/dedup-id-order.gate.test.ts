@@ -12,7 +12,7 @@ import { seededRandom } from '../test/seeded-random.ts';
 import { sendUntilOnSocket } from '../test/send-until-on-socket.ts';
 import { withNodeAndClient } from '../test/with-node.ts';
 import { nextTick } from '../transport/timers.ts';
-import { DedupIdOrder } from './dedup-id-order.ts';
+import { DedupIdCancelOrder } from './dedup-id-order.ts';
 
 const cancelPath = queuePaths.cancel('q');
 const job = (dedupId: string, payload: unknown = dedupId) => ({ payload, dedupId });
@@ -343,7 +343,7 @@ test('closing waits for the open cancels and for the sends behind them', () =>
   }));
 
 test('a cancel waits for an open send that thousands of ended sends have followed', async () => {
-  const order = new DedupIdOrder(60_000);
+  const order = new DedupIdCancelOrder(60_000);
   const open = order.takeTurn('q', job('x'));
   for (let count = 0; count < 5_000; count++) {
     order.endTurn(order.takeTurn('q', job('x')));
@@ -359,7 +359,7 @@ test('a cancel waits for an open send that thousands of ended sends have followe
 });
 
 test('long chains of one id and of one key start in order', async () => {
-  const order = new DedupIdOrder(60_000);
+  const order = new DedupIdCancelOrder(60_000);
   const started: number[] = [];
   const count = 20_000;
   for (let at = 0; at < count; at += 2) {

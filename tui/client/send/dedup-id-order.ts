@@ -65,7 +65,7 @@ const behindCalls = 'Earlier calls with this dedup id have not ended. Nothing wa
 export const behindCancel = 'An earlier cancel has not ended. The message was not sent.';
 
 /** Keeps a client's sends and cancels of each dedup id in order. */
-export class DedupIdOrder {
+export class DedupIdCancelOrder {
   readonly #timeoutMs: number;
   /** The newest round of each id that has open calls. */
   readonly #rounds = new Map<string, Round>();

@@ -1,4 +1,4 @@
-import type { Aborter } from '../transport/aborter.ts';
+import type { LightAbortController } from '../transport/aborter.ts';
 import type { PendingMessage } from './pending-message.ts';
 
 /**
@@ -26,7 +26,7 @@ export interface InflightRequest {
    */
   isSmooth: boolean;
   /** Cancels the current try or retry delay. */
-  aborter: Aborter;
+  aborter: LightAbortController;
   /** Called when all earlier requests have ended. */
   onOldest?: () => void;
 }

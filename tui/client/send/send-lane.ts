@@ -43,7 +43,7 @@ import { digestOfNumbered } from '../../../proto/log/message-digest.ts';
 import { randomId } from '../../../proto/shared/bytes.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { ChasquiError, errorOfItem } from '../chasqui-error.ts';
-import { Aborter, toAbortSignal } from '../transport/aborter.ts';
+import { LightAbortController, toAbortSignal } from '../transport/aborter.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
 import { type Backoff, backoffMs, duringFailover } from '../transport/backoff.ts';
 import type { MessageResponse } from '../transport/message-call.ts';
@@ -300,7 +300,7 @@ export class SendLane {
     }
 
     const bytes = sumOf(items, (item) => item.bytes);
-    const aborter = new Aborter();
+    const aborter = new LightAbortController();
     const request: InflightRequest = {
       items,
       bytes,
@@ -459,7 +459,7 @@ export class SendLane {
    * returned message.
    */
   #prepareTry(request: InflightRequest): void {
-    request.aborter = new Aborter();
+    request.aborter = new LightAbortController();
 
     for (const item of request.items) {
       if (this.#gaps.has(item.partition)) {

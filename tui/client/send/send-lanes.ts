@@ -8,7 +8,7 @@ import {
   type SendLaneOptions,
 } from './send-lane.ts';
 
-export interface SendLanesOptions extends SendLaneOptions {
+export interface SendLaneRouterOptions extends SendLaneOptions {
   /** Whether no node responds to the client. */
   readonly isUnreachable: () => boolean;
 }
@@ -25,9 +25,9 @@ const sweepMs = 250;
  * Invariant: the unconfirmed messages of a queue or topic are all in one lane, which keeps their
  * order. Only messages without a sequence number change their lane, so none is stored twice.
  */
-export class SendLanes {
+export class SendLaneRouter {
   readonly #calls: LaneTransport;
-  readonly #options: SendLanesOptions;
+  readonly #options: SendLaneRouterOptions;
   readonly #facts: ClusterFacts = { partitionCount: undefined, isPacked: false };
   /** All lanes. They are used again, because the nodes remember the producer of each. */
   readonly #lanes: SendLane[] = [];
@@ -39,7 +39,7 @@ export class SendLanes {
   #unconfirmed = 0;
   #sweepTimer: NodeJS.Timeout | undefined;
 
-  constructor(calls: LaneTransport, options: SendLanesOptions) {
+  constructor(calls: LaneTransport, options: SendLaneRouterOptions) {
     this.#calls = calls;
     this.#options = options;
     this.#shared = this.#freeLane();

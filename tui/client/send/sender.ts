@@ -7,7 +7,7 @@ import { ChasquiError, closedError, missingNameError } from '../chasqui-error.ts
 import { traceHeaders } from '../tracing.ts';
 import { callAfter, onAbort } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
-import { behindCancel, DedupIdOrder, type SendTurn } from './dedup-id-order.ts';
+import { behindCancel, DedupIdCancelOrder, type SendTurn } from './dedup-id-order.ts';
 import {
   type EncodedMessage,
   encodeMessage,
@@ -23,10 +23,10 @@ import {
 import { type PendingCancel, PrefixCancelOrder } from './prefix-cancel-order.ts';
 import { waitedTooLongError } from './send-errors.ts';
 import type { LaneTransport } from './send-lane.ts';
-import { SendLanes, type SendLanesOptions } from './send-lanes.ts';
+import { SendLaneRouter, type SendLaneRouterOptions } from './send-lanes.ts';
 import { msUntil } from './wait-for-earlier-calls.ts';
 
-export interface SenderOptions extends Omit<SendLanesOptions, 'onDone'> {
+export interface SenderOptions extends Omit<SendLaneRouterOptions, 'onDone'> {
   /** Limit for the bytes of unconfirmed messages. Sends beyond it are refused. */
   readonly unsentBytesMax: number;
 }
@@ -65,8 +65,8 @@ const namePattern = new RegExp(limits.namePattern);
 export class Sender {
   readonly #options: SenderOptions;
   readonly #calls: LaneTransport;
-  #lanes: SendLanes | undefined;
-  #dedupIdOrder: DedupIdOrder | undefined;
+  #lanes: SendLaneRouter | undefined;
+  #dedupIdCancelOrder: DedupIdCancelOrder | undefined;
   #prefixCancelOrder: PrefixCancelOrder | undefined;
   #pendingSendCalls: PendingSendCalls | undefined;
   #areLanesUsable = () => false;
@@ -82,9 +82,9 @@ export class Sender {
   }
 
   /** The order of the client's sends and its cancels by id. It lasts as long as the lanes. */
-  get idOrder(): DedupIdOrder {
+  get idOrder(): DedupIdCancelOrder {
     this.#ownLanes();
-    return this.#dedupIdOrder!;
+    return this.#dedupIdCancelOrder!;
   }
 
   /** The order of the client's sends and its cancels by prefix. It lasts as long as the lanes. */
@@ -187,16 +187,16 @@ export class Sender {
   }
 
   /** The client's lanes. In Cloudflare Workers each incoming request needs its own. */
-  #ownLanes(): SendLanes {
+  #ownLanes(): SendLaneRouter {
     if (this.#areLanesUsable()) {
       return this.#lanes!;
     }
 
     this.#areLanesUsable = captureRequestScope();
-    this.#dedupIdOrder = new DedupIdOrder(this.#options.timeoutMs);
+    this.#dedupIdCancelOrder = new DedupIdCancelOrder(this.#options.timeoutMs);
     this.#prefixCancelOrder = new PrefixCancelOrder(this.#options.timeoutMs);
     this.#pendingSendCalls = new PendingSendCalls(this.#options.timeoutMs);
-    this.#lanes = new SendLanes(this.#calls, { ...this.#options, onDone: this.#onDone });
+    this.#lanes = new SendLaneRouter(this.#calls, { ...this.#options, onDone: this.#onDone });
     return this.#lanes;
   }
 

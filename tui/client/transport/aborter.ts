@@ -11,7 +11,7 @@ export interface AbortSignalLike {
  * Cancels the SDK's own calls. Each request needs one, and an `AbortController` takes five times as
  * long.
  */
-export class Aborter implements AbortSignalLike {
+export class LightAbortController implements AbortSignalLike {
   readonly signal: AbortSignalLike = this;
   aborted = false;
   reason: unknown;

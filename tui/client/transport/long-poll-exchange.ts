@@ -1,7 +1,7 @@
 import { pollHeader, pollPaths } from '../../../proto/http/paths.ts';
 import { decodeUtf8 } from '../../../proto/shared/bytes.ts';
 import type { RemoteNode } from '../nodes/remote-node.ts';
-import { Aborter, type AbortSignalLike } from './aborter.ts';
+import { type AbortSignalLike, LightAbortController } from './aborter.ts';
 import { exchangeHttp, type HttpRequest, type HttpResponse } from './http-exchange.ts';
 import { onAbort, sleep } from './timers.ts';
 
@@ -25,7 +25,7 @@ export async function exchangeLongPoll(
   request: HttpRequest,
 ): Promise<HttpResponse> {
   const id = `${processName}-${++polls}`;
-  const over = new Aborter();
+  const over = new LightAbortController();
   const giveUp = () => over.abort(undefined);
   // This timer also runs in a test with a fake clock.
   const giveUpAfter = (ms: number) => AbortSignal.timeout(ms).addEventListener('abort', giveUp);

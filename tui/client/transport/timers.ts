@@ -1,4 +1,4 @@
-import { Aborter, type AbortSignalLike } from './aborter.ts';
+import { type AbortSignalLike, LightAbortController } from './aborter.ts';
 
 /** The longest time that `setTimeout` takes, 24.8 days. It fires at once for a longer one. */
 const longestMs = 2 ** 31 - 1;
@@ -81,7 +81,7 @@ export async function withTimeout<T>(
     return undefined;
   }
 
-  const over = new Aborter();
+  const over = new LightAbortController();
   const end = () => over.abort(undefined);
   const stopListening = signal && onAbort(signal, end);
   const waited = sleep(ms, over.signal).catch(() => {});
@@ -107,7 +107,7 @@ function runActions(this: AbortSignalLike): void {
  * more than ten.
  */
 export function onAbort(signal: AbortSignalLike, action: () => void): () => void {
-  if (signal instanceof Aborter) {
+  if (signal instanceof LightAbortController) {
     signal.addEventListener('abort', action);
     return () => signal.removeEventListener('abort', action);
   }

@@ -4,7 +4,7 @@ const AsyncStore = globalThis.process?.getBuiltinModule?.('node:async_hooks').As
  * Finds out which call of a program's function has led to the running code. A browser knows that
  * only before the function's first `await`.
  */
-export class CallerTracker<Run> {
+export class AsyncContextTracker<Run> {
   readonly #store = AsyncStore && new AsyncStore<Run | undefined>();
   #onStack: Run | undefined;
 

@@ -2,7 +2,7 @@ import { ChasquiError } from '../chasqui-error.ts';
 import { assignable } from '../receive/assignable-getters.ts';
 import type { ReceivedMessage } from '../receive/received-message.ts';
 import { callAfter } from '../transport/timers.ts';
-import { CallerTracker } from './caller-tracker.ts';
+import { AsyncContextTracker } from './caller-tracker.ts';
 
 /** The reason of a handler's signal. `cancelled` means that the message was deleted. */
 export interface Interruption extends Error {
@@ -36,7 +36,7 @@ export const abandonMs = 5_000;
 /** How a handler ended. An abandoned handler still runs, until the promise resolves. */
 export type JobOutcome = { result?: unknown; error?: unknown; abandoned?: Promise<unknown> };
 
-const caller = new CallerTracker<JobRun>();
+const caller = new AsyncContextTracker<JobRun>();
 
 /** One call of a handler, with its signal and its time limit. */
 export class JobRun {

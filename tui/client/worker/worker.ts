@@ -10,7 +10,7 @@ import { releaseTimeoutMs } from '../resources/group-messages.ts';
 import type { AckOptions } from '../resources/job-results.ts';
 import { invalidFieldError } from '../send/encode-json.ts';
 import { traceJob } from '../tracing.ts';
-import { Aborter } from '../transport/aborter.ts';
+import { LightAbortController } from '../transport/aborter.ts';
 import { type Backoff, backoffMs } from '../transport/backoff.ts';
 import {
   atEndOfTick,
@@ -128,7 +128,7 @@ export class Worker implements WorkerControls {
   /** Resolves when the callbacks of these jobs have ended too, or their time is up. */
   #ended: Promise<void> | undefined;
   /** Ends the open poll. */
-  #poll = new Aborter();
+  #poll = new LightAbortController();
   /** Whether the stop has reached the handlers, which it does after the grace time. */
   #isInterrupted = false;
   #cancelGrace: (() => void) | undefined;
@@ -308,7 +308,7 @@ export class Worker implements WorkerControls {
   /** Ends the open poll, which asks for a number of messages that no longer fits. */
   #replan(): void {
     this.#poll.abort(endOfPoll);
-    this.#poll = new Aborter();
+    this.#poll = new LightAbortController();
     this.#goOn();
   }
 

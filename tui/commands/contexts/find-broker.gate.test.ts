@@ -13,12 +13,13 @@ import type { CommandTarget } from '../../text/suggested-commands.ts';
 import type { FieldError } from '../command-form.ts';
 import { closedUrl, password, runUntilError } from '../test/with-commands.ts';
 import { withTlsCommands } from '../test/with-tls-commands.ts';
-import { findBroker } from './find-broker.ts';
+import { verifyBrokerAddress } from './find-broker.ts';
 
 const dayMs = 86_400_000;
 const ca = '~/ca.pem';
 
-const find = (typed: CommandTarget) => findBroker(typed, undefined, new AbortController().signal);
+const find = (typed: CommandTarget) =>
+  verifyBrokerAddress(typed, undefined, new AbortController().signal);
 
 /** The field that the welcome refuses, and its sentence. */
 const refusalOf = (typed: CommandTarget): Promise<string> =>

@@ -12,7 +12,7 @@ import { parseTypedAddresses } from './parse-addresses.ts';
 import { probeNode } from './probe-node.ts';
 
 /** A broker that a user can log in to. */
-export interface FoundBroker {
+export interface VerifiedBroker {
   /** The options of the login. The context need not be saved yet, and the CA is PEM text. */
   readonly target: CommandTarget & { readonly context: string };
   readonly nodes: readonly string[];
@@ -25,11 +25,11 @@ export interface FoundBroker {
  * context `edited` may get another address.
  * @throws (rejects with) FieldError for `url`, `ca` or `context`
  */
-export async function findBroker(
+export async function verifyBrokerAddress(
   typed: CommandTarget,
   edited: string | undefined,
   signal: AbortSignal,
-): Promise<FoundBroker> {
+): Promise<VerifiedBroker> {
   const all = await new ContextStore().read();
   const nodes = inField('url', () => parseTypedAddresses(typed.url ?? ''));
   const givenCa = inField('ca', () => readTypedAuthority(typed.ca ?? ''));

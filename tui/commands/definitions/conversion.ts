@@ -34,7 +34,7 @@ export interface SkippedItem {
   readonly path: string;
 }
 
-export class Conversion {
+export class DefinitionsConverter {
   readonly definitions: Record<string, DefinitionItem[]> = {};
   readonly skipped: SkippedItem[] = [];
   readonly issues: Issue[] = [];

@@ -25,7 +25,7 @@ import { sizeText } from '../../text/number-text.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { readAtMost, readFile } from '../parse/read-payload.ts';
-import { type Conversion, invalidFileError, type SkippedItem } from './conversion.ts';
+import { type DefinitionsConverter, invalidFileError, type SkippedItem } from './conversion.ts';
 import { fromMosquitto } from './mosquitto.ts';
 import { type MosquittoFiles, readMosquittoFiles } from './mosquitto-files.ts';
 import { fromRabbitMq, isRabbitMq } from './rabbitmq.ts';
@@ -81,7 +81,7 @@ export async function readDefinitionsFile(
 async function convertMosquitto(
   files: MosquittoFiles,
   { client, call }: CommandContext,
-): Promise<Conversion> {
+): Promise<DefinitionsConverter> {
   const broker = await (await client()).definitions.export(call);
   if (files.settings === undefined) {
     return fromMosquitto(files, broker);
@@ -107,7 +107,7 @@ function definitionsOf(
   name: string,
   text: string,
   context: CommandContext,
-  mosquitto?: Conversion,
+  mosquitto?: DefinitionsConverter,
 ): DefinitionsFile {
   const parsed = mosquitto ? undefined : parse(name, text);
   const value = parsed?.value;

@@ -13,7 +13,7 @@ import {
 } from '../../../proto/shared/text/topics/address-pattern.ts';
 import type { DefinitionSet } from '../../client/client.ts';
 import { type DefinitionItem, type DefinitionKind, itemsOf, keyOf } from '../../client/internal.ts';
-import { Conversion, manualGrantText } from './conversion.ts';
+import { DefinitionsConverter, manualGrantText } from './conversion.ts';
 import type { MosquittoFiles, MosquittoLine, MosquittoSetting } from './mosquitto-files.ts';
 import {
   allowsAnonymous,
@@ -63,10 +63,10 @@ const reasons = {
 /**
  * Converts the files. They set no options, so users and topics keep their options from `broker`.
  */
-export const fromMosquitto = (files: MosquittoFiles, broker: DefinitionSet): Conversion =>
+export const fromMosquitto = (files: MosquittoFiles, broker: DefinitionSet): DefinitionsConverter =>
   new MosquittoConversion(files, broker);
 
-class MosquittoConversion extends Conversion {
+class MosquittoConversion extends DefinitionsConverter {
   readonly #files: MosquittoFiles;
   /**
    * A setting that may limit permissions in an unknown way. If there is one, nobody gets a grant

@@ -3,7 +3,7 @@ import type { Permission } from '../../../proto/access-table.ts';
 import { limits } from '../../../proto/limits.ts';
 import { deadChainOf } from '../../../proto/options.ts';
 import { type DefinitionItem, type DefinitionKind, isMapping } from '../../client/internal.ts';
-import { Conversion, manualGrantText } from './conversion.ts';
+import { DefinitionsConverter, manualGrantText } from './conversion.ts';
 import { type DeadLetterRoute, deadLetterQueueOf } from './rabbitmq-dead-letters.ts';
 import { grantPatterns, patternOf, policiesFor, queueOptions } from './rabbitmq-rules.ts';
 
@@ -63,9 +63,10 @@ export function isRabbitMq(value: unknown): value is DefinitionItem {
   return namesHost || 'rabbit_version' in value || 'rabbitmq_version' in value;
 }
 
-export const fromRabbitMq = (file: DefinitionItem): Conversion => new RabbitMqConversion(file);
+export const fromRabbitMq = (file: DefinitionItem): DefinitionsConverter =>
+  new RabbitMqConversion(file);
 
-class RabbitMqConversion extends Conversion {
+class RabbitMqConversion extends DefinitionsConverter {
   readonly #sections = new Map<string, ConvertedItem[]>();
   /** The definitions whose name differs from the one that RabbitMQ's permissions match. */
   readonly #renamed: { readonly original: string; readonly name: string }[] = [];

@@ -11,7 +11,7 @@ import {
 } from '../../../proto/shared/diagnosis/incidents/affected-groups.ts';
 import type { AffectedGroup, BrokerCause, Reason } from '../../client/client.ts';
 import { totalsText } from '../../operations/diagnosis/broker-causes.ts';
-import { fetchComparedVerdict } from '../../operations/diagnosis/compared-verdict.ts';
+import { fetchVerdictWithComparison } from '../../operations/diagnosis/compared-verdict.ts';
 import {
   adviceOfBroker,
   findCauseInGroup,
@@ -68,9 +68,10 @@ export async function fetchVerdicts(ranked: readonly AffectedGroup[], context: C
     // The cause is still listed if its queue has just been deleted, or does not respond.
     verdicts.set(
       groupKey(group),
-      await fetchComparedVerdict(calls, group.name, { ...context.call, recorded: true }).catch(
-        () => [],
-      ),
+      await fetchVerdictWithComparison(calls, group.name, {
+        ...context.call,
+        recorded: true,
+      }).catch(() => []),
     );
   };
 

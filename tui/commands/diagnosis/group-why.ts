@@ -1,6 +1,6 @@
 import { verdictOf } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import type { Incident } from '../../client/client.ts';
-import { fetchComparedVerdict } from '../../operations/diagnosis/compared-verdict.ts';
+import { fetchVerdictWithComparison } from '../../operations/diagnosis/compared-verdict.ts';
 import { hasErrorCode } from '../../operations/has-error-code.ts';
 import { healthFromCounts } from '../../operations/lists-and-totals.ts';
 import { noIncidentText } from '../../text/incident-text.ts';
@@ -39,7 +39,7 @@ export const why = (kind: GroupKind) =>
         return;
       }
 
-      const reasons = await fetchComparedVerdict(groups, name, call).catch(
+      const reasons = await fetchVerdictWithComparison(groups, name, call).catch(
         async (error: unknown) => {
           if (!hasErrorCode(error, 'route_not_found')) {
             throw error;

@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import { ChasquiError, connect, type Incident, type WhyOptions } from '../../client/client.ts';
 import { problem, type ScriptedRequest } from '../../client/test/scripted-node.ts';
 import { withCluster } from '../../client/test/with-cluster.ts';
-import { fetchComparedVerdict } from '../../operations/diagnosis/compared-verdict.ts';
+import { fetchVerdictWithComparison } from '../../operations/diagnosis/compared-verdict.ts';
 import { inTimeZone } from '../../screen/test/in-time-zone.ts';
 import { incidentText } from '../../text/incident-text.ts';
 import { runCommandLine } from '../test/with-commands.ts';
@@ -109,7 +109,7 @@ test('a comparison that times out falls back on the record of the present incide
     why: async (_name: string, { recorded }: WhyOptions = {}) =>
       recorded ? [keepsUp] : Promise.reject(new ChasquiError('timed_out')),
   };
-  assert.equal(await fetchComparedVerdict(groups, 'q', {}), [keepsUp]);
+  assert.equal(await fetchVerdictWithComparison(groups, 'q', {}), [keepsUp]);
 });
 
 test('a node of release 0.5.0 still compares, and --past asks for an upgrade', () => {

@@ -17,7 +17,7 @@ import { type PayloadSource, readPayload } from '../parse/read-payload.ts';
 import { type TextView, text as textView } from '../print/output-view.ts';
 import { type SharedFields, sendBatch, sendLines } from './send-lines.ts';
 import type { sendOptions } from './send-options.ts';
-import { sendSaved } from './send-saved.ts';
+import { sendMessageFile } from './send-saved.ts';
 
 type SendValues = ValuesOf<typeof sendOptions>;
 
@@ -59,7 +59,7 @@ export async function* sendPayloads(
   const fill = options.idempotencyKey !== undefined;
   if (saved !== undefined) {
     refuseBesideSaved(target, argument, options);
-    yield* sendSaved(context, saved, { fields, idempotencyKey, fill });
+    yield* sendMessageFile(context, saved, { fields, idempotencyKey, fill });
     return;
   }
   if (lines) {

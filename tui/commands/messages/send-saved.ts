@@ -35,7 +35,7 @@ interface Tally {
  * checked first. A pipe can be read only once, so its lines are checked as they arrive.
  * @throws CommandError that names the wrong line, and says what was sent
  */
-export async function* sendSaved(
+export async function* sendMessageFile(
   context: CommandContext,
   file: string,
   options: Pick<LinesOptions, 'fields' | 'idempotencyKey' | 'fill'>,

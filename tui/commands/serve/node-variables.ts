@@ -6,7 +6,7 @@ import { adminPasswordVariable } from '../../../proto/node-settings.ts';
 import { fileTextOf, invalidLineOf, notTextMessage } from '../../../proto/shared/text/text-file.ts';
 import { configDirectory } from '../../client/internal.ts';
 import { usageError } from '../command-error.ts';
-import { parseSettings, type Setting } from './parse-settings.ts';
+import { parseEnvFile, type Setting } from './parse-settings.ts';
 
 export type Env = Readonly<Record<string, string | undefined>>;
 
@@ -75,7 +75,7 @@ export function readConfigFile(
   if (text === undefined) {
     return undefined;
   }
-  const settings = parseSettings(text, path);
+  const settings = parseEnvFile(text, path);
   refuseUnknown(
     settings.map(({ name }) => name),
     known,

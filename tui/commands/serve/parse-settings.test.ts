@@ -1,13 +1,13 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { CommandError } from '../command-error.ts';
-import { parseSettings } from './parse-settings.ts';
+import { parseEnvFile } from './parse-settings.ts';
 
-const read = (text: string) => parseSettings(`A=${text}`, 'FILE')[0]?.value;
+const read = (text: string) => parseEnvFile(`A=${text}`, 'FILE')[0]?.value;
 
 function refusal(text: string): string {
   try {
-    parseSettings(text, 'FILE');
+    parseEnvFile(text, 'FILE');
   } catch (error) {
     assert.instance(error, CommandError);
     return (error as CommandError).message;
@@ -38,7 +38,7 @@ test('a value is read as systemd reads it', () => {
 
 test('comments, empty lines, spaces and export are skipped', () => {
   const text = '\n# one\n ; two \\\n\n  A = 1\nexport B=2\r\nC="3" # three\n#';
-  const settings = parseSettings(text, 'FILE').map(({ name, value, line }) => [name, value, line]);
+  const settings = parseEnvFile(text, 'FILE').map(({ name, value, line }) => [name, value, line]);
   assert.equal(settings, [
     ['A', '1', 5],
     ['B', '2', 6],
@@ -47,7 +47,7 @@ test('comments, empty lines, spaces and export are skipped', () => {
 });
 
 test('a trailing comment is told apart from a "#" inside a value', () => {
-  const [comment, within, inQuotes] = parseSettings('A=warn  # quiet\nB=a#b\nC="a #b"', 'FILE');
+  const [comment, within, inQuotes] = parseEnvFile('A=warn  # quiet\nB=a#b\nC="a #b"', 'FILE');
   assert.equal([comment?.value, comment?.beforeComment], ['warn  # quiet', 'warn']);
   assert.equal([within?.beforeComment, within?.hasBareHash], [undefined, true]);
   assert.equal([inQuotes?.beforeComment, inQuotes?.hasBareHash], [undefined, false]);

@@ -31,7 +31,7 @@ const lookalike =
  * skip or change are refused.
  * @throws CommandError `usage`, with the line number
  */
-export function parseSettings(text: string, path: string): Setting[] {
+export function parseEnvFile(text: string, path: string): Setting[] {
   const reader = new SettingsReader(text.replace(/\r\n?/g, '\n'), path);
   const settings: Setting[] = [];
   for (let setting = reader.next(); setting !== undefined; setting = reader.next()) {

@@ -13,7 +13,7 @@ import { nodeOptions } from '../serve/node-options.ts';
 import { canOpenScreen } from '../shell/shell.ts';
 import { isRunning, localContext, ownerLoginOf } from '../up/local-context.ts';
 import { type NodePlan, planNode } from '../up/plan-node.ts';
-import { upOnScreen } from '../up/up-on-screen.ts';
+import { upWithUi } from '../up/up-on-screen.ts';
 import { noMouse, openScreen, type ScreenFlags } from './open-screen.ts';
 import { sizeOption, snapshot } from './snapshot.ts';
 import { shownNames, type ViewName, views } from './view-names.ts';
@@ -96,7 +96,7 @@ async function openOnBroker(context: CommandContext, shown: ScreenFlags): Promis
   if (url !== undefined) {
     await openOnFound(url, context, shown);
   } else if (await wantsNode(context)) {
-    await upOnScreen(localPlan(context), context, shown);
+    await upWithUi(localPlan(context), context, shown);
   } else {
     await openOnWelcome(context, shown);
   }

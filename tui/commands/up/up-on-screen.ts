@@ -14,7 +14,7 @@ import { superviseProcess } from './supervise-process.ts';
  * Opens the terminal UI on the node of this data directory. Starts one if there is none, and stops
  * it afterwards unless the user wants to keep it.
  */
-export async function upOnScreen(
+export async function upWithUi(
   plan: NodePlan,
   context: CommandContext,
   shown: ScreenFlags,

@@ -23,7 +23,7 @@ import { attachToCluster, upCluster } from './cluster/up-cluster.ts';
 import { contextForUp, saveLocalContext } from './local-context.ts';
 import { findLocalNode } from './local-node.ts';
 import { type NodePlan, planNode, rememberAddress, withFreePort } from './plan-node.ts';
-import { upOnScreen } from './up-on-screen.ts';
+import { upWithUi } from './up-on-screen.ts';
 
 export const up = defineCommand({
   name: 'up',
@@ -96,7 +96,7 @@ export const up = defineCommand({
     if (cluster !== undefined) {
       yield* attachToCluster(cluster, { data, store: options.store }, context, { noMouse });
     } else if (canOpenScreen(context.shell)) {
-      await upOnScreen(plan, context, { noMouse });
+      await upWithUi(plan, context, { noMouse });
     } else {
       yield* upInForeground(plan, context);
     }

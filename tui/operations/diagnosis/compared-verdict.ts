@@ -16,7 +16,7 @@ type Groups = Pick<Chasqui['queues'], 'why' | 'incidents'>;
  * Fetches the compared verdict. If that takes too long, it takes the comparison from the record of
  * the present incident. Without a record, it fetches the plain verdict, and marks it.
  */
-export async function fetchComparedVerdict(
+export async function fetchVerdictWithComparison(
   groups: Groups,
   name: string,
   { recorded, ...call }: Omit<WhyOptions, 'compare'>,
@@ -30,7 +30,7 @@ export async function fetchComparedVerdict(
   }
 
   if (!recorded && (await hasRecord(groups, name, call))) {
-    return fetchComparedVerdict(groups, name, { ...call, recorded: true });
+    return fetchVerdictWithComparison(groups, name, { ...call, recorded: true });
   }
   const reasons = await groups.why(name, call);
   return reasons.map((reason) => withoutComparison(reason, 'timed_out'));

@@ -39,7 +39,7 @@ import {
   fetchedRows,
   loadedRows,
   markedRows,
-  type SaveSelection,
+  type SavableMessageSet,
 } from './save-selections.ts';
 import { SearchFieldResolver } from './search-field-resolver.ts';
 
@@ -374,7 +374,7 @@ export class MessageList extends List<ShownMessage> {
     ];
   }
 
-  #toSave(): SaveSelection {
+  #toSave(): SavableMessageSet {
     const { loader, streamHint, missed, total } = this.#spec;
     const { rows } = this;
     if (this.hasMarks) {

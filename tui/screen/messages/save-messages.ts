@@ -8,7 +8,7 @@ import { formField, openForm } from '../dialogs/form.ts';
 import type { Screen } from '../screen.ts';
 import type { BackgroundJob } from '../user-activity.ts';
 import { checkNewFile, writePrivateFile } from './private-file.ts';
-import type { SaveSelection } from './save-selections.ts';
+import type { SavableMessageSet } from './save-selections.ts';
 import {
   createSaveState,
   refuseWhileSaving,
@@ -23,7 +23,7 @@ const fileHint =
   'A new file that only you can read. To send it again, use the option --saved of chasqui queue send or chasqui topic publish.';
 
 /** Asks for a file, and saves the messages of the queue, subscription or topic `source` to it. */
-export function askToSave(screen: Screen, source: string, selection: SaveSelection): void {
+export function askToSave(screen: Screen, source: string, selection: SavableMessageSet): void {
   refuseWhileSaving(screen);
   openForm(screen, {
     title: `Save ${selection.title}`,
@@ -55,7 +55,7 @@ function pathOf(typed: string): string {
   return typed.startsWith('~/') ? resolve(homedir(), typed.slice(2)) : resolve(typed);
 }
 
-function saveInBackground(screen: Screen, save: SaveRecord, selection: SaveSelection): void {
+function saveInBackground(screen: Screen, save: SaveRecord, selection: SavableMessageSet): void {
   screen.activity.start(saveJobName, 0, async (job) => {
     const { signal } = job.stop;
     try {
@@ -72,7 +72,7 @@ function saveInBackground(screen: Screen, save: SaveRecord, selection: SaveSelec
 async function saveNow(
   screen: Screen,
   save: SaveRecord,
-  selection: SaveSelection,
+  selection: SavableMessageSet,
   signal: AbortSignal,
   job?: BackgroundJob,
 ): Promise<void> {

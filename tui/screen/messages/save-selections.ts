@@ -2,7 +2,7 @@
 import { commaCountText, thousandsText } from '../../text/number-text.ts';
 import type { ShownMessage } from './message.ts';
 
-export interface SaveSelection {
+export interface SavableMessageSet {
   /** The messages in a title, such as `4 marked messages`. */
   readonly title: string;
   /** The expected number of messages. Undefined if nobody has counted them. */
@@ -21,7 +21,11 @@ const byNumber = new Intl.Collator('en', { numeric: true });
 const oldestFirst = (a: ShownMessage, b: ShownMessage): number =>
   Date.parse(a.publishedAt) - Date.parse(b.publishedAt) || byNumber.compare(a.id, b.id);
 
-function inMemory(rows: readonly ShownMessage[], noun: string, leftOut?: string): SaveSelection {
+function inMemory(
+  rows: readonly ShownMessage[],
+  noun: string,
+  leftOut?: string,
+): SavableMessageSet {
   return {
     title: commaCountText(rows.length, noun),
     total: rows.length,
@@ -32,13 +36,13 @@ function inMemory(rows: readonly ShownMessage[], noun: string, leftOut?: string)
 }
 
 /** The marked rows. `lost` further ones had left the list before the save. */
-export function markedRows(rows: readonly ShownMessage[], lost: number): SaveSelection {
+export function markedRows(rows: readonly ShownMessage[], lost: number): SavableMessageSet {
   const leftOut = lost === 0 ? undefined : `${thousandsText(lost)} marked that had left the list`;
   return inMemory(rows, 'marked message', leftOut);
 }
 
 /** The rows of a list that is completely loaded. */
-export const loadedRows = (rows: readonly ShownMessage[]): SaveSelection =>
+export const loadedRows = (rows: readonly ShownMessage[]): SavableMessageSet =>
   inMemory(rows, 'message');
 
 /** The rows of a feed that lacks `missed` messages. That number is NaN if nobody has counted them. */
@@ -46,7 +50,7 @@ export function feedRows(
   rows: readonly ShownMessage[],
   missed: number,
   isSearched: boolean,
-): SaveSelection {
+): SavableMessageSet {
   if (missed === 0) {
     return loadedRows(rows);
   }
@@ -59,8 +63,8 @@ export function feedRows(
 export function fetchedRows(
   shown: readonly ShownMessage[],
   total: number | undefined,
-  pages: SaveSelection['pages'],
-): SaveSelection {
+  pages: SavableMessageSet['pages'],
+): SavableMessageSet {
   const leftOut = (saved: ReadonlySet<string>): string | undefined => {
     const gone = shown.filter(({ id }) => !saved.has(id)).length;
     const count = Math.max(gone, (total ?? 0) - saved.size);

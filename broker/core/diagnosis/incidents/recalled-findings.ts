@@ -9,7 +9,7 @@ const asEarlier = <Finding extends { readonly sentence: string }>(finding: Findi
 });
 
 /** The recorded culprits of a cause that has `count` messages now. */
-export function recalledCulprits(
+export function rewordStoredCulprits(
   recorded: FailureCause,
   count: number,
 ): Pick<FailureCause, 'compared' | 'shared' | 'workers'> {
@@ -29,7 +29,7 @@ export function recalledCulprits(
 }
 
 /** A recorded finding of a wait, for a group that has `leased` running jobs now. */
-export function recalledFinding(finding: WaitFinding, leased: number): WaitFinding {
+export function rewordStoredFinding(finding: WaitFinding, leased: number): WaitFinding {
   const { state, sentence, having = 0, of, workers } = finding;
   if (state === 'leased') {
     const counted = workers ? of : having;

@@ -30,7 +30,7 @@ function recordOfWait(reports: Reports): StoredIncident | undefined {
 }
 
 /** The recorded stats of a group's backlog, if a leader has begun to count since it began. */
-export function forgottenStats(reports: Reports): LoadChanges | undefined {
+export function storedBaselineStats(reports: Reports): LoadChanges | undefined {
   const incident = recordOfWait(reports);
   const stats = statsIn(incident);
   if (incident === undefined || stats === undefined) {
@@ -45,8 +45,8 @@ export function forgottenStats(reports: Reports): LoadChanges | undefined {
 }
 
 /** The changes that the leaders have found, completed from the record of a lasting incident. */
-export function recalledChanges(reports: Reports, live: Symptoms): Symptoms {
-  const recorded = forgottenStats(reports);
+export function changesWithStoredStats(reports: Reports, live: Symptoms): Symptoms {
+  const recorded = storedBaselineStats(reports);
   if (recorded === undefined) {
     return { changes: live.changes ?? statsIn(recordOfWait(reports)) };
   }

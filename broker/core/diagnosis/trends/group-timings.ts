@@ -2,7 +2,7 @@
 // Delivery uses it only to free waiting messages before they expire.
 import type { WorkerIdentity } from '../../../../proto/shared/diagnosis/worker-name.ts';
 import { RequeueTimes } from './requeue-times.ts';
-import { type GroupWorkState, type RunningJob, WorkTracker } from './work-tracker.ts';
+import { type GroupWorkState, type RunningJob, WorkloadTracker } from './work-tracker.ts';
 
 const timingLimits = {
   /**
@@ -50,7 +50,7 @@ export class GroupTimings {
   meanAckedRunMs: number | undefined;
   returns: RequeueTimes | undefined;
   /** Undefined if the partition has no memory for it. */
-  log: WorkTracker | undefined;
+  log: WorkloadTracker | undefined;
   /** The messages that arrived at the time `arrivedAt`. */
   #batch = 0;
   #ended = 0;
@@ -165,7 +165,7 @@ export class PartitionTimings {
   leased(group: number, worker: WorkerIdentity, ready: number, now: number): GroupTimings {
     const timings = this.open(group);
     if (timings.log === undefined && this.#logged.size < timingLimits.series) {
-      timings.log = new WorkTracker(now, ready);
+      timings.log = new WorkloadTracker(now, ready);
       this.#logged.set(group, timings);
     }
     timings.workedAt = now;

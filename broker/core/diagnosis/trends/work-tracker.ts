@@ -42,7 +42,7 @@ const betweenPollsMs = 5_000;
 const returnMs = 30_000;
 
 /** Counts the work and the workers of one group, and records the totals in a series of readings. */
-export class WorkTracker {
+export class WorkloadTracker {
   /** The running totals. Their time, backlog and workers are those of the last reading. */
   readonly totals: WorkReading;
   readonly leaseCounts = new LeaseCounts();

@@ -2,7 +2,7 @@ import type { IMessage } from '../../../../proto/log/log-messages.ts';
 import { messageSize } from '../../groups/data-partition-state.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import type { ChosenMessage } from '../../groups/order/delivery-lane.ts';
-import { lastReclaimedAttempt } from '../../groups/reclaimed-messages.ts';
+import { lastTakenBackAttempt } from '../../groups/reclaimed-messages.ts';
 import type { Lease, LeaseGrant, WaitingConsumer } from './lease.ts';
 import { type LeaseCounter, leaseNonce } from './lease-nonce.ts';
 import type { LeaseTable } from './lease-table.ts';
@@ -70,7 +70,7 @@ export function grantLease(
     returned !== undefined && mustBeAlone(group, lease, context.failureStreaks.redelivered(lease));
   const revivedAt = group.revivedAt(offset);
   const takenBack =
-    returned === undefined ? 0 : lastReclaimedAttempt(group.takeBackOutcome, offset);
+    returned === undefined ? 0 : lastTakenBackAttempt(group.takeBackOutcome, offset);
 
   const grant = { lease, message, publishedAt };
   if (!isAlone && revivedAt === 0 && takenBack === 0) {

@@ -80,19 +80,19 @@ export class LeaseTable extends HighChurnMap<number, Lease> {
       lease,
       key: this.#keyAt(offset),
       ruleId: this.matches.get(offset),
-      idHash: this.#group.uniqueIds?.idHashAt(offset),
+      idHash: this.#group.uniqueJobIds?.idHashAt(offset),
     };
   }
 
   /** Whether a job must wait, because a cancelled job with its unique id keeps its slot. */
   awaitsCancelledRun(offset: number): boolean {
-    const idHash = this.cancelled && this.#group.uniqueIds?.idHashAt(offset);
+    const idHash = this.cancelled && this.#group.uniqueJobIds?.idHashAt(offset);
     return idHash !== undefined && this.#cancelled!.hasIdHash(idHash);
   }
 
   /** The job that has taken the unique id of a cancelled one. */
   nextRunOf({ idHash }: LeaseSlot): UniqueIdHolder | undefined {
-    return idHash && this.#group.uniqueIds?.holdersOfHash(idHash)[0];
+    return idHash && this.#group.uniqueJobIds?.holdersOfHash(idHash)[0];
   }
 
   keepSlot(slot: LeaseSlot): void {

@@ -4,7 +4,7 @@
 import { limits } from '../../../../proto/limits.ts';
 import type { DeliveryLimit } from '../../../../proto/shared/diagnosis/groups/delivery-limits.ts';
 import { sumOf } from '../../../../proto/shared/sum.ts';
-import { firstOf } from '../../first-items.ts';
+import { takeFirst } from '../../first-items.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import { readyCount } from '../../postpone/postponed-messages.ts';
 import type { DispatchContext } from '../dispatch-context.ts';
@@ -148,7 +148,7 @@ export function keysOverLimit(limited: GroupWithLeases, context: LimitContext) {
   }
 
   const lane = group.index.order.main;
-  return firstOf(lane.keys(), countedKeysMax)
+  return takeFirst(lane.keys(), countedKeysMax)
     .map((key) => ({ key, excess: lane.countOfKey(key) - leases.capacityUnderKeyLimit(key) }))
     .filter(({ key, excess }) => excess > 0 && !isHeld(limited, context, key));
 }

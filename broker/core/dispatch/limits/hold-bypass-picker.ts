@@ -1,4 +1,4 @@
-import { firstOf } from '../../first-items.ts';
+import { takeFirst } from '../../first-items.ts';
 import type { ChosenMessage } from '../../groups/order/delivery-lane.ts';
 import { isScheduled } from '../../postpone/postponed-messages.ts';
 import { type GroupWithLeases, keyCapacity, type LimitContext } from './delivery-limits.ts';
@@ -35,7 +35,7 @@ export class HoldBypassPicker {
 
   /** Picks the messages for a group that is held as a whole. */
   ofWholeGroup(): ChosenMessage[] {
-    const candidates = firstOf(this.#deliverable(this.#holds.values()), this.#wanted);
+    const candidates = takeFirst(this.#deliverable(this.#holds.values()), this.#wanted);
     const choices = candidates.flatMap((candidate) => this.#choose(candidate) ?? []);
 
     // Messages without turns are read in the order in which they are picked.
@@ -51,7 +51,7 @@ export class HoldBypassPicker {
     }
 
     if (!this.#ofKeys.has(key)) {
-      this.#ofKeys.set(key, firstOf(this.#deliverable([hold]), this.#wanted));
+      this.#ofKeys.set(key, takeFirst(this.#deliverable([hold]), this.#wanted));
     }
     return this.#ofKeys.get(key)!.length;
   }

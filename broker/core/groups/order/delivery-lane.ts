@@ -8,7 +8,7 @@
 
 import { limits } from '../../../../proto/limits.ts';
 import { sumOf } from '../../../../proto/shared/sum.ts';
-import { firstOf } from '../../first-items.ts';
+import { takeFirst } from '../../first-items.ts';
 import { SortedTable, sortPositions, type TableRow } from '../../packed/sorted-table.ts';
 import type { GroupOptions } from '../group-options.ts';
 
@@ -301,7 +301,7 @@ export class DeliveryLane {
   /** The offsets of a key's oldest `max` messages of each priority. It needs round robin too. */
   firstOfKey(key: number, max: number): number[] {
     const rows = [...this.#deliverable.values()].flatMap((table) =>
-      firstOf(table.from([key]), Math.min(countIn(table, key), max)),
+      takeFirst(table.from([key]), Math.min(countIn(table, key), max)),
     );
     return rows.map((row) => row[1]!);
   }

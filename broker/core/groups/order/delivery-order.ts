@@ -31,7 +31,7 @@
 // robin hold among its matches too.
 
 import { sumOf } from '../../../../proto/shared/sum.ts';
-import { firstOf } from '../../first-items.ts';
+import { takeFirst } from '../../first-items.ts';
 import { SortedTable, sortPositions, type TableRow } from '../../packed/sorted-table.ts';
 import type { GroupOptions } from '../group-options.ts';
 import { DeliveryLane, indexedStates, type OrderedMessage, usesKeys } from './delivery-lane.ts';
@@ -226,7 +226,7 @@ export class DeliveryOrder {
   /** The offsets of a key's next messages: up to `max` of its line, or of each priority. */
   firstOfKey(key: number, max: number): number[] {
     const hasLine = this.#options.ordered === 'key';
-    return hasLine ? firstOf(this.lineOf(key), max) : this.main.firstOfKey(key, max);
+    return hasLine ? takeFirst(this.lineOf(key), max) : this.main.firstOfKey(key, max);
   }
 
   /** The number of messages that have a position in this key. */

@@ -8,7 +8,7 @@ import {
 import { RateMeter } from '../../dispatch/rate-meter.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import type { DeadLetterExpiry } from '../expiry/dead-letter-expiry.ts';
-import type { HoldManager } from '../holds/hold-manager.ts';
+import type { HoldHandler } from '../holds/hold-manager.ts';
 import type { LeaderContext } from '../leader-context.ts';
 import { LeaderPart } from '../leader-part.ts';
 import { TrafficStats } from './traffic-stats.ts';
@@ -31,10 +31,10 @@ export class TrafficCounter extends LeaderPart {
     duplicates: 0,
   };
   readonly activity = new TrafficStats();
-  readonly #holding: HoldManager;
+  readonly #holding: HoldHandler;
   readonly #deadLetterExpiry: DeadLetterExpiry;
 
-  constructor(leader: LeaderContext, holding: HoldManager, deadLetterExpiry: DeadLetterExpiry) {
+  constructor(leader: LeaderContext, holding: HoldHandler, deadLetterExpiry: DeadLetterExpiry) {
     super(leader);
     this.#holding = holding;
     this.#deadLetterExpiry = deadLetterExpiry;

@@ -104,7 +104,7 @@ export class DeadLetterExpiry extends LeaderPart {
   #check(group: DeliveryGroup, watch: Watch): void {
     watch.checkAt = Number.POSITIVE_INFINITY;
     const letters = this.#oldestLetters(group, watch);
-    this.leader.rowReads.read(group.id, {
+    this.leader.entryReadQueue.read(group.id, {
       offsets: [...new Set(letters.map(({ at }) => at))],
       pick: ({ timestamp }) => timestamp ?? 0,
       done: (deaths) => {

@@ -29,7 +29,7 @@ const retryMsMin = 1_000;
 
 const never = Number.POSITIVE_INFINITY;
 
-export class HoldManager extends LeaderPart {
+export class HoldHandler extends LeaderPart {
   readonly #due: DueMessages;
   #searches = new WeakMap<Hold, HoldBypassScanner>();
   /** The receivers of the running scans, by group id. */
@@ -219,7 +219,7 @@ export class HoldManager extends LeaderPart {
 
     if (unread.length > 0) {
       hold.searchAt = never;
-      leader.rowReads.read(group.id, {
+      leader.entryReadQueue.read(group.id, {
         offsets: unread,
         pick: ({ timestamp }) => timestamp ?? 0,
         done: (found) => {

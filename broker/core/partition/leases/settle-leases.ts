@@ -374,7 +374,7 @@ function stateAfterFailure(
   offset: number,
 ): Pick<TakeBackOutcome, 'state' | 'dueAt'> {
   // The drop of a job with a replacement may still wait for another operation on the queue.
-  if (group.uniqueIds?.successorOf(offset) !== undefined) {
+  if (group.uniqueJobIds?.successorOf(offset) !== undefined) {
     return { state: 'dropped' };
   }
 

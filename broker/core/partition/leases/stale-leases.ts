@@ -1,7 +1,7 @@
 import type { GroupDispatcher } from '../../dispatch/group-dispatcher.ts';
 import { isSameLease } from '../../dispatch/leases/lease-nonce.ts';
 import type { LeaseClaim } from '../../dispatch/leases/lease-token.ts';
-import { lastReclaimedAttempt } from '../../groups/reclaimed-messages.ts';
+import { lastTakenBackAttempt } from '../../groups/reclaimed-messages.ts';
 import type { LeaderContext } from '../leader-context.ts';
 import type { SettleItem, SettleOutcome } from '../partition-input.ts';
 
@@ -53,7 +53,7 @@ function isAckedByHolder(
     return isSameLease(lease, claim) && lease.settling?.action === 'ack';
   }
 
-  const wasTakenBack = claim.attempt <= lastReclaimedAttempt(group.takeBackOutcome, claim.offset);
+  const wasTakenBack = claim.attempt <= lastTakenBackAttempt(group.takeBackOutcome, claim.offset);
   const isOfThisLeader = claim.leaderEpoch === leader.leaderEpoch;
   return group.stateOf(claim.offset) === 'acked' && isOfThisLeader && !wasTakenBack;
 }

@@ -32,7 +32,7 @@ export function cancelUniqueJob(leader: LeaderContext, input: InputOf<'cancel'>)
     return;
   }
 
-  const holders = group.uniqueIds?.holdersOf(input.dedupId) ?? [];
+  const holders = group.uniqueJobIds?.holdersOf(input.dedupId) ?? [];
   if (holders.length === 0) {
     confirmNone(leader, input);
     return;
@@ -67,7 +67,7 @@ export function cancelUniqueJobs(leader: LeaderContext, input: InputOf<'cancelMa
   }
 
   const holders = [...new Set(input.dedupIds)]
-    .flatMap((dedupId) => group.uniqueIds?.holdersOf(dedupId) ?? [])
+    .flatMap((dedupId) => group.uniqueJobIds?.holdersOf(dedupId) ?? [])
     .filter(({ offset }) => offset < input.below)
     .filter(ownershipPredicate(input));
   if (holders.length === 0) {

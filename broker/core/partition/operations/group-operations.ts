@@ -6,7 +6,7 @@ import type { GroupDispatcher } from '../../dispatch/group-dispatcher.ts';
 import type { EndingMessage } from '../../dispatch/leases/lease.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import type { StateRow } from '../../groups/message-state-table.ts';
-import { lastReclaimedAttempt } from '../../groups/reclaimed-messages.ts';
+import { lastTakenBackAttempt } from '../../groups/reclaimed-messages.ts';
 import type { LeaderContext } from '../leader-context.ts';
 import { LeaderPart } from '../leader-part.ts';
 import type { InputOf } from '../partition-input.ts';
@@ -218,7 +218,7 @@ export class GroupOperations extends LeaderPart {
       return;
     }
     const unlock = leader.locks.lock(dispatcher);
-    leader.rowReads.read(input.group, {
+    leader.entryReadQueue.read(input.group, {
       offsets,
       pick: ({ message }) => ({
         dedupId: message?.dedupId ?? '',
@@ -351,7 +351,7 @@ export class GroupOperations extends LeaderPart {
     if (revivedAt !== undefined && revivedAt !== group.revivedAt(offset)) {
       return false;
     }
-    if (ackedAttempt <= lastReclaimedAttempt(group.takeBackOutcome, offset)) {
+    if (ackedAttempt <= lastTakenBackAttempt(group.takeBackOutcome, offset)) {
       return false;
     }
     const letter = group.dead.get(offset);

@@ -132,7 +132,7 @@ export class UniqueIdGate {
     }
     const leases = leader.dispatchers.get(queue.id)?.leases;
     const waiting = offsets.flatMap((offset) =>
-      leases?.has(offset) ? [] : (queue.uniqueIds?.get(offset) ?? []),
+      leases?.has(offset) ? [] : (queue.uniqueJobIds?.get(offset) ?? []),
     );
     const needed = ttlMs === 0 ? [] : waiting.map(({ offset }) => offset);
     if (!this.#knowsAll(queue.id, needed)) {
@@ -177,7 +177,7 @@ export class UniqueIdGate {
       entries.set(offset, undefined);
     }
 
-    this.#leader.rowReads.read(queue, {
+    this.#leader.entryReadQueue.read(queue, {
       offsets: offsets.sort((a, b) => a - b),
       pick: ({ timestamp, message }): EntryFacts => ({
         publishedAt: timestamp ?? 0,

@@ -54,7 +54,7 @@ for (const [what, end] of Object.entries(ends)) {
     leader.send(plain);
     end(leader);
     assert.type(outcomesOf(leader.send(plain))[0], 'number');
-    assert.is(leader.group.uniqueIds?.count, 1);
+    assert.is(leader.group.uniqueJobIds?.count, 1);
   });
 }
 
@@ -115,7 +115,7 @@ for (const [what, fail] of Object.entries(failures)) {
 const obstacles: typeof failures = {
   'while another message is being deleted'(leader, grants) {
     leader.send({ dedupId: 'other', dueAt: leader.now + 60_000 });
-    const [other] = leader.group.uniqueIds!.holdersOf('other');
+    const [other] = leader.group.uniqueJobIds!.holdersOf('other');
     leader.slowDown();
     leader.settle(grants, nack);
     leader.ask({ ...other!, type: 'deleteMessage', group: 1, by: 'u' });
@@ -243,7 +243,7 @@ for (const [what, fail] of Object.entries(retries)) {
     leader.pass(2_000);
     assert.equal([leader.group.retrying.count, leader.group.expired], [1, 0]);
     leader.pass(1_100);
-    assert.equal([leader.group.expired, leader.group.uniqueIds?.count], [1, 0]);
+    assert.equal([leader.group.expired, leader.group.uniqueJobIds?.count], [1, 0]);
   });
 }
 
@@ -351,7 +351,7 @@ const replace = (n: number) => ({ ...job(n), replace: 'own' as const, size: n })
 
 /** Deletes the oldest message that holds an id. */
 function deleteOne(leader: OneQueueLeader, n: number): void {
-  const [holder] = leader.group.uniqueIds?.holdersOf(job(n).dedupId) ?? [];
+  const [holder] = leader.group.uniqueJobIds?.holdersOf(job(n).dedupId) ?? [];
   if (holder) {
     leader.ask({ ...holder, type: 'deleteMessage', group: 1, by: 'u' });
   }
@@ -414,14 +414,14 @@ test('under any mix of uncommitted work, only the first holder of an id runs, an
     const leader = uniqueQueue(given);
     for (const [step, n] of moves) {
       steps[step]!(leader, n);
-      const { uniqueIds, miscountedAt, accepted, live, dead, acked, expired, droppedTotal } =
+      const { uniqueJobIds, miscountedAt, accepted, live, dead, acked, expired, droppedTotal } =
         leader.group;
       assert.equal(
         [miscountedAt, accepted],
         [0, live + dead.count + acked + expired + droppedTotal],
       );
       for (const offset of leader.partition.dispatcher(1)?.leases.keys() ?? []) {
-        assert.is(uniqueIds?.blockerOf(offset), undefined);
+        assert.is(uniqueJobIds?.blockerOf(offset), undefined);
       }
     }
     leader.store();
@@ -433,7 +433,7 @@ test('under any mix of uncommitted work, only the first holder of an id runs, an
     const isReplacing = ({ message, settled }: IEntry) =>
       message?.replaces || settled?.outcome === Outcome.DROPPED_CANCELLED;
     const replacements = leader.log.filter(isReplacing).length;
-    assert.equal([leader.group.live, leader.group.uniqueIds?.count ?? 0], [0, 0]);
+    assert.equal([leader.group.live, leader.group.uniqueJobIds?.count ?? 0], [0, 0]);
     assert.is(leader.group.dropped[2], replacements);
     leader.restart();
   });

@@ -294,7 +294,7 @@ export class UniqueJobs {
     const undo = () => {
       finish();
       // A message that is not committed yet is found without help.
-      const holder = queue.uniqueIds?.get(offset);
+      const holder = queue.uniqueJobIds?.get(offset);
       if (holder) {
         dispatcher.undoEnding({ ...holder, isReturned: !queue.isWaitingInOrder(offset) });
       }
@@ -309,7 +309,7 @@ export class UniqueJobs {
    */
   #dropBlockerOf(queue: DeliveryGroup, offset: number): void {
     const drop = () => {
-      const blocker = this.#leader.liveGroup(queue.id)?.uniqueIds?.blockerOf(offset);
+      const blocker = this.#leader.liveGroup(queue.id)?.uniqueJobIds?.blockerOf(offset);
       if (blocker !== undefined) {
         this.#leader.dropIfReplaced(this.#leader.dispatcherOf(queue), blocker);
       }
@@ -361,20 +361,20 @@ export class UniqueJobs {
   /** Whether a message was committed, and no longer holds its id. */
   readonly #hasEnded = (queue: number, offset: number): boolean =>
     offset < this.#leader.log.highWatermark &&
-    !this.#leader.state.groups.get(queue)?.uniqueIds?.get(offset);
+    !this.#leader.state.groups.get(queue)?.uniqueJobIds?.get(offset);
 
   forgetAll(): void {
     this.#recent.clear();
     this.#leader.debounceDeadlines.forgetAll();
   }
 
-  #holders({ uniqueIds }: DeliveryGroup, message: IMessage): readonly KnownHolder[] {
+  #holders({ uniqueJobIds }: DeliveryGroup, message: IMessage): readonly KnownHolder[] {
     const isUncommitted = ({ offset }: KnownHolder) => offset >= this.#leader.log.highWatermark;
     const recent = this.#recent.get(keyOf(message));
     if (!recent?.some(isUncommitted)) {
-      return uniqueIds?.holdersOf(message.dedupId!) ?? [];
+      return uniqueJobIds?.holdersOf(message.dedupId!) ?? [];
     }
-    return recent.filter((holder) => isUncommitted(holder) || uniqueIds?.get(holder.offset));
+    return recent.filter((holder) => isUncommitted(holder) || uniqueJobIds?.get(holder.offset));
   }
 
   /** Whether a live message has no lease, and no uncommitted entry ends it. */
@@ -387,8 +387,8 @@ export class UniqueJobs {
   }
 }
 
-const freeSlots = ({ uniqueIds }: DeliveryGroup): number =>
-  Math.max(0, limits.uniqueIdsMax - (uniqueIds?.count ?? 0));
+const freeSlots = ({ uniqueJobIds }: DeliveryGroup): number =>
+  Math.max(0, limits.uniqueIdsMax - (uniqueJobIds?.count ?? 0));
 
 /** Whether a send may replace a job. An id that was kept without its user belongs to nobody. */
 export function mayReplace(

@@ -3,7 +3,7 @@ import { BrokerError } from '../../../core/broker-error.ts';
 import { leasesOf } from '../../../router/groups/group-consumer.ts';
 import type { SettleRequest, SettleResult } from '../../../router/messages/message-types.ts';
 import { EventStream, type ListenerClock, leaseEnd, type StreamOptions } from './event-stream.ts';
-import { SentEvents } from './sent-events.ts';
+import { InFlightEvents } from './sent-events.ts';
 
 const tickMs = 250;
 
@@ -20,7 +20,7 @@ export class EventStreamRegistry {
    * reconnect.
    */
   readonly #broken = new Set<EventStream>();
-  readonly #byLease = new Map<string, SentEvents>();
+  readonly #byLease = new Map<string, InFlightEvents>();
   readonly #clock: ListenerClock;
   #timer: NodeJS.Timeout | undefined;
 
@@ -52,7 +52,7 @@ export class EventStreamRegistry {
     }
     const stream = new EventStream({
       ...context,
-      sent: earlier?.sent ?? new SentEvents(this.#byLease),
+      sent: earlier?.sent ?? new InFlightEvents(this.#byLease),
     });
     this.#open.add(stream);
     this.#timer ??= setInterval(() => this.#tick(), tickMs).unref();
@@ -177,7 +177,7 @@ function isSameConsumer(a: StreamOptions, b: StreamOptions): boolean {
 }
 
 function recordSettlement(
-  sent: SentEvents,
+  sent: InFlightEvents,
   lease: string,
   result: SettleResult,
   clock: ListenerClock,

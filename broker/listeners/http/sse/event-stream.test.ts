@@ -8,7 +8,7 @@ import type { Delivery } from '../../../router/messages/message-types.ts';
 import { NodeMemory } from '../../../runtime/node-memory.ts';
 import { alice } from '../../../test/rig/with-http-edge.ts';
 import { EventStream } from './event-stream.ts';
-import { SentEvents } from './sent-events.ts';
+import { InFlightEvents } from './sent-events.ts';
 
 const delivery = (n: number): Delivery => ({
   id: `1-${n}`,
@@ -117,7 +117,7 @@ async function withStream(body: (streaming: Streaming) => Promise<void>): Promis
     log: {} as never,
     router: { memory: new NodeMemory() },
   };
-  const sent = new SentEvents(new Map());
+  const sent = new InFlightEvents(new Map());
   const stream = new EventStream({
     edge,
     options,

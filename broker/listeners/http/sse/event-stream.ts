@@ -10,7 +10,7 @@ import { deliveryEvent } from '../bodies/message-json.ts';
 import { clientGone } from '../long-polls.ts';
 import { tickToBuild, UnsentResponses } from '../unsent-responses.ts';
 import { endEvent, heartbeat, streamFailureOf } from './event-format.ts';
-import type { SentEvent, SentEvents } from './sent-events.ts';
+import type { InFlightEvents, SentEvent } from './sent-events.ts';
 
 /** The node's two clocks: `now` for dates, and the monotonic `steady` for durations. */
 export type ListenerClock = Required<Pick<ListenerContext, 'now' | 'steady'>>;
@@ -43,7 +43,7 @@ interface StreamContext {
   readonly raw: ServerResponse;
   readonly signal: AbortSignal;
   /** The messages pushed to this consumer so far, including those of an earlier connection. */
-  readonly sent: SentEvents;
+  readonly sent: InFlightEvents;
 }
 
 const opening = 'retry: 1000\n\n';
@@ -55,7 +55,7 @@ const opening = 'retry: 1000\n\n';
  */
 export class EventStream {
   readonly options: StreamOptions;
-  readonly sent: SentEvents;
+  readonly sent: InFlightEvents;
   readonly #edge: StreamContext['edge'];
   readonly #raw: ServerResponse;
   readonly #signal: AbortSignal;

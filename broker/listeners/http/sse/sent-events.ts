@@ -23,18 +23,18 @@ const endedMax = 2 * limits.receiveMax;
  * The messages pushed to one consumer as server-sent events, in order. Each is in flight ("open")
  * until it is settled at this node or its lease expires.
  */
-export class SentEvents {
+export class InFlightEvents {
   /** Called when a message pushed to the consumer is settled, or its lease expires. */
   onEnd = () => {};
   #events: SentEvent[] = [];
   readonly #open = new Map<string, SentEvent>();
-  readonly #byLease: Map<string, SentEvents>;
+  readonly #byLease: Map<string, InFlightEvents>;
 
   /**
    * Starts tracking the messages pushed to one consumer. `byLease` is shared by all such trackers,
    * so that an ack can find the right one by its lease token.
    */
-  constructor(byLease: Map<string, SentEvents>) {
+  constructor(byLease: Map<string, InFlightEvents>) {
     this.#byLease = byLease;
   }
 

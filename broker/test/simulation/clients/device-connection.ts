@@ -1,6 +1,6 @@
 import type { AckStep, MessageSupplier } from '../../../listeners/mqtt/outbox.ts';
 import type { Publication, ReceiverFields } from '../../../listeners/mqtt/publication.ts';
-import { SessionPump } from '../../../listeners/mqtt/session-pump.ts';
+import { PersistentSessionSender } from '../../../listeners/mqtt/session-pump.ts';
 import type { StoredMessage } from '../../../router/messages/message-types.ts';
 import type { ClientSession } from '../../../router/mqtt/client-session.ts';
 import type { SessionSettings } from '../../../router/mqtt/client-sessions.ts';
@@ -34,7 +34,7 @@ export class DeviceConnection {
   readonly #receiver: Receiver;
   readonly #sources: MessageSupplier[] = [];
   readonly #owners = new Map<number, MessageSupplier>();
-  #pump: SessionPump | undefined;
+  #pump: PersistentSessionSender | undefined;
   #isCut = false;
   #isClosed = false;
   /** When the last packet arrives. Packets do not overtake each other. */
@@ -84,7 +84,7 @@ export class DeviceConnection {
         return false;
       }
       this.session = await sessions.attach(this.#world.actor, { ...settings, onEnded: close });
-      this.#pump = new SessionPump(this.session, {
+      this.#pump = new PersistentSessionSender(this.session, {
         outbox: this,
         subscriptions: { match },
         memory: { add() {}, hasRoom: () => true },

@@ -15,7 +15,9 @@ export function linkCommands(simulation: () => Simulation): CommandRule[] {
   const records = () =>
     [...simulation().coordinator.now.records.values()].map(({ record }) => record);
   const ready = () =>
-    [...simulation().nodes.values()].filter((one) => one.isUp && !one.runtime!.reach.isCutOff);
+    [...simulation().nodes.values()].filter(
+      (one) => one.isUp && !one.runtime!.connectivity.isCutOff,
+    );
   /** The leaders that cannot take a send in one of their partitions. */
   const refusing = () =>
     [...simulation().coordinator.now.records].flatMap(([partition, { record }]) => {

@@ -142,7 +142,7 @@ export function addressCommands(screen: Screen, search: string): ScreenAction[] 
 }
 
 /** The addresses of all topics as a tree, with the values of the selected one. */
-export class AddressesPage implements Page {
+export class AddressTreePage implements Page {
   readonly list: List<AddressRow>;
   /** The node's last response. */
   response: AddressPage | undefined;

@@ -5,7 +5,11 @@ import { nameProblem } from '../../../../proto/shared/text/pattern-descriptions.
 import { connect } from '../../../client/client.ts';
 import { ContextStore } from '../../../client/internal.ts';
 import { FieldError, type FormValues } from '../../../commands/command-form.ts';
-import { commandForms, type FoundBroker, type LoggedIn } from '../../../commands/command-forms.ts';
+import {
+  commandForms,
+  type LoggedIn,
+  type VerifiedBroker,
+} from '../../../commands/command-forms.ts';
 import { markOfContext } from '../../../operations/saved-contexts.ts';
 import { callAsOwner } from '../../broker-connection.ts';
 import { formField, openForm } from '../../dialogs/form.ts';
@@ -54,7 +58,7 @@ interface LoginForm {
 /** Opens the form that logs in. The login saves the target as a context. */
 export function openLogin(
   screen: Screen,
-  target: FoundBroker['target'],
+  target: VerifiedBroker['target'],
   { isNew = false, username = '' }: LoginForm = {},
 ): void {
   const steps = isNew ? [commandForms.register, commandForms.login] : [commandForms.login];

@@ -1,7 +1,7 @@
 // The way into a broker: its address, its CA if one is needed, and the login.
 import { ContextStore } from '../../../client/internal.ts';
 import { FieldError } from '../../../commands/command-form.ts';
-import { type FoundBroker, findBroker } from '../../../commands/command-forms.ts';
+import { type VerifiedBroker, verifyBrokerAddress } from '../../../commands/command-forms.ts';
 import { hasErrorCode } from '../../../operations/has-error-code.ts';
 import { omitUndefined } from '../../../operations/omit-undefined.ts';
 import { listContexts } from '../../../operations/saved-contexts.ts';
@@ -65,7 +65,7 @@ class Welcome implements Pane {
   };
   /** The address, the CA and the context with which the welcome was opened. */
   #given: CommandTarget = {};
-  #broker: FoundBroker | undefined;
+  #broker: VerifiedBroker | undefined;
   /** The reason why the saved login does not work. A user who has never logged in needs none. */
   #reason: string | undefined;
   /** The user that the login form suggests. */
@@ -132,7 +132,7 @@ class Welcome implements Pane {
     this.#given = { url: url ?? saved?.nodes.join(', '), ca, context };
 
     if (this.#given.url !== undefined) {
-      this.#broker = await findBroker(this.#given, context, this.#closed.signal);
+      this.#broker = await verifyBrokerAddress(this.#given, context, this.#closed.signal);
     }
   }
 
@@ -145,7 +145,7 @@ class Welcome implements Pane {
       focus: failure instanceof FieldError ? failure.field : undefined,
       error: failure === undefined ? undefined : errorText(failure),
       submit: async (typed, signal) => {
-        this.#broker = await findBroker(typed, values.context, signal);
+        this.#broker = await verifyBrokerAddress(typed, values.context, signal);
         this.#reason = undefined;
         this.#chosen = 0;
       },

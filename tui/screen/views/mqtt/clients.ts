@@ -16,7 +16,7 @@ import type { PollCall } from '../../polls.ts';
 import { type CommandUse, commandAction } from '../../run-command-form.ts';
 import type { Screen, ScreenView } from '../../screen.ts';
 import { clickable, type Line, span } from '../../terminal/styled-line.ts';
-import { AddressesPage, addressCommands } from '../addresses/addresses.ts';
+import { AddressTreePage, addressCommands } from '../addresses/addresses.ts';
 
 export const clientsView: ScreenView = {
   name: 'clients',
@@ -67,7 +67,7 @@ function mqttPage(screen: Screen): Page {
       );
     });
   // On an older node, the view opens with the clients.
-  const tree: AddressesPage = new AddressesPage(screen, tabs('addresses'), () => {
+  const tree: AddressTreePage = new AddressTreePage(screen, tabs('addresses'), () => {
     tab ??= 'clients';
   });
   const list = clientList(screen, tabs('clients'), () => wanted);

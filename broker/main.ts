@@ -40,18 +40,18 @@ import { CertificateRenewal } from './start/certificate-renewal.ts';
 import type { ClusterSettings } from './start/cluster-settings.ts';
 import { createLog } from './start/create-log.ts';
 import { isDamagedFile, setDamagedStoreAside } from './start/damaged-store.ts';
-import { failureTimers } from './start/failure-timers.ts';
+import { failureTimers } from './start/failure-detection-timers.ts';
 import { stderrOutput } from './start/log-output.ts';
 import { maintainAdminToken, openAuth, removeExpiredSessions } from './start/open-auth.ts';
 import { findListener, openListeners } from './start/open-listeners.ts';
 import { prepareStore, type StoreSettings } from './start/prepare-store.ts';
 import { releaseStartMemory } from './start/release-start-memory.ts';
-import { readPeerTls, readSettingFiles } from './start/setting-files.ts';
-import { isInUse } from './start/stand-by.ts';
+import { readPeerTls, readSettingFiles } from './start/read-credential-files.ts';
+import { isInUse } from './start/wait-as-standby.ts';
 import { StartupStatusServer } from './start/startup-status-server.ts';
 import { type RunningNode, superviseNode } from './start/supervise-node.ts';
 import { AddressGuard } from './webhook-security/address-guard.ts';
-import { PusherSupervisor } from './webhooks/webhook-manager.ts';
+import { PusherSupervisor } from './webhooks/pusher-supervisor.ts';
 
 /** The settings of a node. proto/node-settings.ts describes those that an operator can set. */
 export interface NodeSettings

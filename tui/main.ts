@@ -12,7 +12,7 @@ hidePasswordArguments();
 const isService = process.argv[2] === 'serve';
 if (isNewEnough && (isService || !lacksIcuData)) {
   const { mayRunNode, restartWithNodeSettings } = await import(
-    './commands/serve/process-settings.ts'
+    './commands/serve/v8-and-malloc-settings.ts'
   );
   if (mayRunNode(process.argv.slice(2))) {
     restartWithNodeSettings();
@@ -23,7 +23,7 @@ if (isNewEnough && (isService || !lacksIcuData)) {
   if (!isService) {
     await import('./compile-cache.ts');
   }
-  const { loadBundle } = await import('./bundled-program.ts');
+  const { loadBundle } = await import('./load-bundle.ts');
   const { main } = (await loadBundle()) ?? (await import('./run-cli.ts'));
   await main();
 } else {

@@ -8,7 +8,7 @@ import {
   type ProcessSettings,
   probeEngine,
   withNodeSettings,
-} from './commands/serve/process-settings.ts';
+} from './commands/serve/v8-and-malloc-settings.ts';
 import { isSupportedNodejs, relaunchVariable } from './commands/shell/nodejs-version.ts';
 
 const signals = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT', 'SIGUSR1', 'SIGUSR2'] as const;

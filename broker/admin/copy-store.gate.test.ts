@@ -8,7 +8,7 @@ import { contents, maintenance, makeHistory } from '../runtime/test/pruned-histo
 import { withRuntime } from '../runtime/test/with-runtime.ts';
 import { withTemporaryDirectory } from '../test/rig/temporary-directory.ts';
 import { type CopyOptions, copyStore } from './copy-store.ts';
-import { describeStore } from './stopped-store.ts';
+import { describeStore } from './open-stopped-store.ts';
 import { type VerifiedPartition, verifyStore } from './verify-store.ts';
 
 const patient: CopyOptions = { signal: new AbortController().signal, onProgress: () => {} };

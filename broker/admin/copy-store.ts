@@ -15,7 +15,7 @@ import { toBatches } from '../core/log/row-batch.ts';
 import { restorePartitionState, storedBlocks } from '../runtime/store/snapshot.ts';
 import { heldReplicasOf } from '../runtime/store/store-metadata.ts';
 import { storedRows } from '../runtime/store/stored-rows.ts';
-import { readStoppedStore } from './stopped-store.ts';
+import { readStoppedStore } from './open-stopped-store.ts';
 
 export interface CopiedStore {
   readonly partitions: number;

@@ -15,7 +15,7 @@ import { storedBlocks } from '../runtime/store/snapshot.ts';
 import { storeRecordOf } from '../runtime/store/store-guard.ts';
 import { heldReplicasOf } from '../runtime/store/store-metadata.ts';
 import { storedLog, storedRows } from '../runtime/store/stored-rows.ts';
-import { readStoppedStore } from './stopped-store.ts';
+import { readStoppedStore } from './open-stopped-store.ts';
 
 export interface VerifiedPartition {
   readonly partition: number;

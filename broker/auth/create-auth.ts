@@ -44,7 +44,7 @@ import {
   randomText,
 } from './auth-environment.ts';
 import { AuthenticatedUser } from './authenticated-user.ts';
-import { definitionsDependingOn, describeAffected } from './dependent-definitions.ts';
+import { definitionsDependingOn, describeAffected } from './user-dependent-definitions.ts';
 import { DeviceLogIns } from './device-log-ins.ts';
 import { FeedTickets } from './feed-tickets.ts';
 import { Grants } from './grants.ts';
@@ -62,10 +62,10 @@ import { definitionsOwnedBy, type EndClient, freeUserName, removeUser } from './
 import { replaceSigningKey } from './replace-signing-key.ts';
 import { ServiceTokens, type ServiceTokenView } from './service-tokens.ts';
 import { Sessions } from './sessions.ts';
-import { KeyedRateLimiter, type RateAllowance } from './throttle.ts';
+import { KeyedRateLimiter, type RateAllowance } from './keyed-rate-limiter.ts';
 import { expiryRefusal } from './token-expiry.ts';
 import { TokenOwnerLookup } from './token-owner-lookup.ts';
-import { TokenUsageTracker } from './tokens-in-use.ts';
+import { TokenUsageTracker } from './token-usage-tracker.ts';
 
 /**
  * Ownership changes written per batch when a user's resources go to another user. Other writes fit

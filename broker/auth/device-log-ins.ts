@@ -5,7 +5,7 @@ import { claimedTokenId, isToken } from './access-tokens.ts';
 import type { Accounts, PasswordAttempt } from './accounts.ts';
 import type { AuthEnvironment } from './auth-environment.ts';
 import { KeyedMutex } from './keyed-mutex.ts';
-import { networkOf } from './throttle.ts';
+import { networkOf } from './keyed-rate-limiter.ts';
 
 /**
  * The most MQTT passwords queued for hashing at a time. It is low so that devices cannot hold up

@@ -1,4 +1,4 @@
-import type { AccessExplanation, AccessQuery } from '../../proto/http/access.ts';
+import type { AccessExplanation, AccessQuery } from '../../proto/http/grants-and-tokens.ts';
 import { limits } from '../../proto/limits.ts';
 import { teamsFeatureLevel } from '../../proto/log/feature-level.ts';
 import {

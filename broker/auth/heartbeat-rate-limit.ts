@@ -5,7 +5,7 @@
 // So a call that may be a heartbeat is first paid from a second, larger allowance. If it proves to
 // be anything else, it is counted then. With that allowance used up, it is counted at once.
 import { limits } from '../../proto/limits.ts';
-import { KeyedRateLimiter } from './throttle.ts';
+import { KeyedRateLimiter } from './keyed-rate-limiter.ts';
 
 /** A call that does not count towards its user's rate limit yet. Only the first count has effect. */
 export interface UncountedCall {

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { BrokerError } from '../core/broker-error.ts';
 import type { AccessClaims } from './access-tokens.ts';
 import type { Identity } from './authenticated-user.ts';
-import type { KeyedRateLimiter } from './throttle.ts';
+import type { KeyedRateLimiter } from './keyed-rate-limiter.ts';
 
 /** The state and checks that all connections of a node share. */
 export interface ConnectionHost {

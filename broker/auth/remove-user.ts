@@ -11,7 +11,7 @@ import {
   definitionsDependingOn,
   definitionsSetUpBy,
   describeAffected,
-} from './dependent-definitions.ts';
+} from './user-dependent-definitions.ts';
 
 /** Ends an MQTT session and publishes its will. */
 export type EndClient = (user: string, client: string) => Promise<void>;

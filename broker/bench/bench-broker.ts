@@ -9,7 +9,7 @@ import { type Chasqui, connect } from '../../tui/client/client.ts';
 import {
   type ProcessSettings,
   withNodeSettings,
-} from '../../tui/commands/serve/process-settings.ts';
+} from '../../tui/commands/serve/v8-and-malloc-settings.ts';
 import type { NodeSettings } from '../main.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
 import { withZooKeeper, type ZooKeeperEnsemble } from '../test/rig/with-zookeeper.ts';

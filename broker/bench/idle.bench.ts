@@ -4,7 +4,7 @@ import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { extname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { withNodeSettings } from '../../tui/commands/serve/process-settings.ts';
+import { withNodeSettings } from '../../tui/commands/serve/v8-and-malloc-settings.ts';
 import type { Benchmark, Finding } from './benchmark.ts';
 import { readKilobytes, readThreadTimes, sumTimes } from './measure.ts';
 

@@ -11,7 +11,7 @@ import type {
 import type { EventPosition } from '../runtime/events/event-log.ts';
 import type { PeerCall } from '../runtime/membership/peer-network.ts';
 import type { PartitionQuery } from '../runtime/queries/partition-query.ts';
-import { decodeOrThrow, Malformed, numberOf, scalarsOf } from './malformed-input.ts';
+import { decodeOrThrow, Malformed, numberOf, scalarsOf } from './decode-checks.ts';
 import {
   CallRequest,
   type ICallRequest,

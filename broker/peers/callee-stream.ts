@@ -2,7 +2,7 @@ import type { Readable, Writable } from 'node:stream';
 import { status } from '@grpc/grpc-js';
 import { HighChurnMap } from '../../proto/shared/high-churn-map.ts';
 import { CallMultiplexer } from './call-multiplexer.ts';
-import { Malformed } from './malformed-input.ts';
+import { Malformed } from './decode-checks.ts';
 import type { PeerSettings } from './peer-settings.ts';
 
 export interface CalleeOwner {

@@ -15,7 +15,7 @@ import {
   type PeerIdentity,
   sameClusterPredicate,
 } from './peer-identity.ts';
-import { passThrough, peerService } from './peer-service.ts';
+import { passThrough, peerService } from './grpc-service-definition.ts';
 import type { PeerSettings } from './peer-settings.ts';
 
 /** A call to another node that waits for its response. */

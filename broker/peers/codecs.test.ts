@@ -6,7 +6,7 @@ import { BrokerError } from '../core/broker-error.ts';
 import { copyOf } from '../test/rig/copy-of.ts';
 import { decodeCall, encodeCall } from './call-codec.ts';
 import { decodeFrame, encodeMessage } from './frame-codec.ts';
-import { Malformed } from './malformed-input.ts';
+import { Malformed } from './decode-checks.ts';
 import { Frame } from './peer-messages.ts';
 import { decodePlain, encodePlain } from './plain-data-codec.ts';
 import { decodeResponse, encodeError, encodeResponse } from './response-codec.ts';

@@ -7,7 +7,7 @@ import type { AppendRequest, PeerMessage } from '../core/cluster/replica/peer-me
 import type { StoreLatency } from '../core/cluster/replica/slow-store-detector.ts';
 import type { RowBatch } from '../core/log/row-batch.ts';
 import type { ReportedClocks } from '../runtime/time/compare-clocks.ts';
-import { decodeOrThrow, Malformed, numberOf, scalarsOf } from './malformed-input.ts';
+import { decodeOrThrow, Malformed, numberOf, scalarsOf } from './decode-checks.ts';
 import {
   AppendMessage,
   Frame,

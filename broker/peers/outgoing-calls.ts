@@ -18,7 +18,7 @@ import type { NodeClock } from '../runtime/time/node-clock.ts';
 import { encodeCall } from './call-codec.ts';
 import { CallerStream, type PendingPeerCall } from './caller-stream.ts';
 import { PartJoiner } from './frame-codec.ts';
-import { decodeOrThrow, Malformed } from './malformed-input.ts';
+import { decodeOrThrow, Malformed } from './decode-checks.ts';
 import { parsePeerAddress } from './peer-address.ts';
 import type { PeerCredentials } from './peer-credentials.ts';
 import {
@@ -35,7 +35,7 @@ import {
   passThrough,
   peerService,
   snapshotSettings,
-} from './peer-service.ts';
+} from './grpc-service-definition.ts';
 import type { PeerSettings } from './peer-settings.ts';
 import type { StreamDependencies } from './peer-stream.ts';
 import { decodeResponse } from './response-codec.ts';

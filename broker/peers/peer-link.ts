@@ -3,7 +3,7 @@ import { backoffMs } from '../core/backoff.ts';
 import type { PeerMessage } from '../core/cluster/replica/peer-message.ts';
 import type { PeerVitals } from '../runtime/membership/peer-network.ts';
 import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
-import { ReachabilityProbe } from './call-probe.ts';
+import { ReachabilityProbe } from './reachability-probe.ts';
 import type { Vitals } from './frame-codec.ts';
 import {
   fetchSnapshot,
@@ -18,7 +18,7 @@ import {
   PeerRefusal,
   refusalIn,
 } from './peer-identity.ts';
-import { clientOptions, passThrough, peerService } from './peer-service.ts';
+import { clientOptions, passThrough, peerService } from './grpc-service-definition.ts';
 import { type BeginStream, PeerStream, type StreamEnd } from './peer-stream.ts';
 
 export interface PeerLinkOwner {

@@ -8,8 +8,8 @@ import {
   PartJoiner,
   type Vitals,
 } from './frame-codec.ts';
-import { Malformed } from './malformed-input.ts';
-import { asBuffer } from './peer-service.ts';
+import { Malformed } from './decode-checks.ts';
+import { asBuffer } from './grpc-service-definition.ts';
 import type { PeerSettings } from './peer-settings.ts';
 
 export type StreamEnd =

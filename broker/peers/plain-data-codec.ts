@@ -1,6 +1,6 @@
 import protobuf from 'protobufjs/minimal.js';
 import { BrokerError } from '../core/broker-error.ts';
-import { Malformed, numberOf } from './malformed-input.ts';
+import { Malformed, numberOf } from './decode-checks.ts';
 
 /**
  * Encodes undefined, null, booleans, numbers, strings, bytes, arrays, objects, maps and sets, each

@@ -12,7 +12,7 @@ import type {
 import type { PeerResponse } from '../runtime/membership/peer-network.ts';
 import type { PeerReply } from '../runtime/membership/peer-reply.ts';
 import { fromClaim } from './call-codec.ts';
-import { decodeOrThrow, Malformed, numberOf } from './malformed-input.ts';
+import { decodeOrThrow, Malformed, numberOf } from './decode-checks.ts';
 import {
   CallAnswer,
   type ICallAnswer,

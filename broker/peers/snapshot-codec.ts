@@ -5,7 +5,7 @@ import type {
 } from '../../storage-adapters/storage-adapter.ts';
 import type { BrokerError } from '../core/broker-error.ts';
 import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
-import { decodeOrThrow, Malformed, numberOf, scalarsOf } from './malformed-input.ts';
+import { decodeOrThrow, Malformed, numberOf, scalarsOf } from './decode-checks.ts';
 import { type ISnapshotManifest, type ISnapshotPiece, SnapshotPiece } from './peer-messages.ts';
 import { fromCallError, toCallError } from './response-codec.ts';
 

@@ -18,8 +18,8 @@ import type {
   TopicRecord,
 } from '../core/catalog/catalog-record.ts';
 import type { CatalogState } from '../core/catalog/catalog-state.ts';
-import type { NamedRecords } from '../core/catalog/named-records.ts';
-import { memoryGrowthOf } from '../core/memory/catalog-bytes.ts';
+import type { NamedRecords } from '../core/catalog/record-collections.ts';
+import { memoryGrowthOf } from '../core/memory/catalog-heap-estimate.ts';
 import type { OverQuota, ReplyValue } from '../core/partition/partition-input.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
 import { AddressGuard } from '../webhook-security/address-guard.ts';
@@ -27,7 +27,7 @@ import { definitionSeenBy } from './groups/webhook-options.ts';
 import { checkName } from './input-checks.ts';
 import type { ListNames } from './lists/list-types.ts';
 import { expectReply, type PartitionPort, PartitionPorts } from './partition-ports.ts';
-import { FullQuotaTracker } from './quotas/full-quotas.ts';
+import { FullQuotaTracker } from './quotas/full-quota-tracker.ts';
 
 interface Records {
   readonly queue: QueueRecord;

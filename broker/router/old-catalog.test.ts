@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { IEntry } from '../../proto/log/log-messages.ts';
 import type { CatalogState } from '../core/catalog/catalog-state.ts';
-import { NamedRecords } from '../core/catalog/named-records.ts';
+import { NamedRecords } from '../core/catalog/record-collections.ts';
 import { type RuntimeRig, withRuntime } from '../runtime/test/with-runtime.ts';
 import { refusalOf } from '../test/rig/refusal-of.ts';
 import type { MessageToSend, Receipt } from './messages/message-types.ts';

@@ -9,14 +9,14 @@ import { deletingOptionsIn } from '../../proto/options.ts';
 import { formatCount } from '../../proto/shared/diagnosis/format-text.ts';
 import type { Actor } from '../core/catalog/access/authorize.ts';
 import type { GroupRecord, TopicRecord } from '../core/catalog/catalog-record.ts';
-import { tighteningOf } from '../core/groups/retention-options.ts';
+import { tighteningOf } from '../core/groups/retention-tightening.ts';
 import { exactRange, mergeRanges } from '../runtime/messages/count-deletions.ts';
 import type { DeletionCounts } from '../runtime/queries/partition-query.ts';
 import type { CatalogService, RecordOf, ResourceKind } from './catalog-service.ts';
 import { toGroupOptions } from './groups/group-options.ts';
 import { checkFields } from './input-checks.ts';
 import type { PartitionPort } from './partition-ports.ts';
-import { ignoreRefusal } from './topics/retry.ts';
+import { ignoreRefusal } from './topics/retry-temporary-errors.ts';
 
 /** A change of the options of one queue, subscription or topic. */
 export interface OptionChange<K extends ResourceKind = ResourceKind> {

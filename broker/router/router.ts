@@ -16,7 +16,7 @@ import type { EventsView } from './events/gather-events.ts';
 import type { FeedMessage, FeedQuery, FeedView, LatestQuery } from './feed/feed-types.ts';
 import type { GroupCalls, SubscriptionCalls } from './groups/group-types.ts';
 import type { QueueDefinitions } from './groups/queue-definitions.ts';
-import type { SqsDeliveryRules } from './groups/sqs-deliveries.ts';
+import type { SqsDeliveryRules } from './groups/sqs-delivery-rules.ts';
 import type {
   ListPage,
   ListRequest,

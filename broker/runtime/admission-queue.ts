@@ -20,7 +20,7 @@ import { performance } from 'node:perf_hooks';
 import { setTimeout } from 'node:timers';
 import { limits } from '../../proto/limits.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import { yieldToNewConnections } from './defer-until-accepted.ts';
+import { yieldToNewConnections } from './yield-to-new-connections.ts';
 
 /** The time that the calls of a queue may always take in one tick of the event loop. */
 const sliceMsMin = 2;

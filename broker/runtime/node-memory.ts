@@ -36,7 +36,7 @@ import type { DataPartitionState } from '../core/groups/data-partition-state.ts'
 import { ByteTally, MemoryBudget } from '../core/memory/memory-budget.ts';
 import type { PartitionLeader } from '../core/partition/partition-leader.ts';
 import { BlockingBudget } from './blocking-budget.ts';
-import { ExhaustedMemoryBudgets } from './exhausted-budgets.ts';
+import { ExhaustedMemoryBudgets } from './exhausted-memory-budgets.ts';
 import { type After, systemAfter } from './time/clock.ts';
 
 /** How often the indexes of retained messages are measured. */

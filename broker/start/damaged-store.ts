@@ -40,7 +40,7 @@ export async function setDamagedStoreAside(
   signal: AbortSignal | undefined,
 ): Promise<string | undefined> {
   const { openOperatorSession } = await import('../admin/operator-session.ts');
-  const { setStoreAside } = await import('../admin/store-files.ts');
+  const { setStoreAside } = await import('../admin/set-store-aside.ts');
   using session = openOperatorSession(cluster!.coordinator, cluster!.secret, signal);
   const known = await storeRecordOf(store, data);
   for (let said = false; ; said = true) {

@@ -1,10 +1,10 @@
 import { openStorage } from '../../storage-adapters/open-storage.ts';
 import type { StorageAdapter } from '../../storage-adapters/storage-adapter.ts';
-import { readStorageId } from '../admin/stopped-store.ts';
+import { readStorageId } from '../admin/open-stopped-store.ts';
 import { outageText } from '../runtime/store/disk-space-monitor.ts';
 import { StoreGuard } from '../runtime/store/store-guard.ts';
 import type { ClusterSettings } from './cluster-settings.ts';
-import { type StartDependencies, standBy } from './stand-by.ts';
+import { type StartDependencies, standBy } from './wait-as-standby.ts';
 import type { StartupStatusServer } from './startup-status-server.ts';
 
 /** The settings of a node that decide how it gets its store. */

@@ -123,9 +123,9 @@ test('commands and screen reach the SDK only through its entries, and the screen
     assert.is(refused(path, 'client/transport/timers.ts'), 1, path);
     assert.is(importsOf(path, `await import('../../client/receive/worker.ts');`).length, 1, path);
   }
-  assert.is(refused('tui/screen/lists/x.ts', 'commands/command-forms.ts'), 0);
+  assert.is(refused('tui/screen/lists/x.ts', 'commands/command-form-registry.ts'), 0);
   assert.is(refused('tui/screen/lists/x.ts', 'commands/queues/queue-commands.ts'), 1);
-  assert.is(refused('tui/operations/demo/x.ts', 'commands/command-forms.ts'), 1);
+  assert.is(refused('tui/operations/demo/x.ts', 'commands/command-form-registry.ts'), 1);
 });
 
 test('the command line loads neither React nor Ink before a screen is wanted', () => {

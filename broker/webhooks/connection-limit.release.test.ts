@@ -11,7 +11,7 @@ import { waitUntil } from '../test/rig/wait-until.ts';
 import { withNode } from '../test/rig/with-node.ts';
 import { AddressGuard } from '../webhook-security/address-guard.ts';
 import { secret, type Target, withTarget } from './test/with-target.ts';
-import { PusherSupervisor } from './webhook-manager.ts';
+import { PusherSupervisor } from './pusher-supervisor.ts';
 
 const hour = 3_600_000;
 const admin = { user: 'admin', admin: true };

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { Webhook } from 'standardwebhooks';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { commandForms } from '../../tui/commands/command-forms.ts';
+import { commandForms } from '../../tui/commands/command-form-registry.ts';
 import { type CommandRig, withCommands } from '../../tui/commands/test/with-commands.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
 import { secret, type Target, withTarget } from './test/with-target.ts';

@@ -1,5 +1,5 @@
 // Joins the compiled program and its libraries into dist/bundle/. That saves a third of a start,
-// because finding and linking a thousand modules is slow. tui/bundled-program.ts loads the result.
+// because finding and linking a thousand modules is slow. tui/load-bundle.ts loads the result.
 const { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } = require('node:fs');
 const { SourceMap } = require('node:module');
 const { dirname, relative, resolve, sep } = require('node:path');

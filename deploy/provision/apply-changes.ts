@@ -20,7 +20,7 @@ import {
   type ServerCluster,
   unreachableText,
   zooKeepersOf,
-} from './cluster.ts';
+} from './inspect-cluster.ts';
 import { prepareCredentials } from './credentials.ts';
 import { ProvisionError } from './errors.ts';
 import type { Server } from './inspect-server.ts';

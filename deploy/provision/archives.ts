@@ -4,10 +4,10 @@ import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
-import type { ServerCluster } from './cluster.ts';
+import type { ServerCluster } from './inspect-cluster.ts';
 import { PreflightError } from './errors.ts';
 import type { Server } from './inspect-server.ts';
-import { deployPath, operatorPath, readBytes, readText, sha256 } from './laptop-files.ts';
+import { deployPath, operatorPath, readBytes, readText, sha256 } from './read-local-files.ts';
 
 /** The first site is faster, but has only the newest releases. */
 const zooKeeperSites = ['https://dlcdn.apache.org', 'https://archive.apache.org/dist'];

@@ -11,7 +11,7 @@ import {
 } from './certificate-trust.ts';
 import { PreflightError } from './errors.ts';
 import type { Server } from './inspect-server.ts';
-import { readBytes, sha256 } from './laptop-files.ts';
+import { readBytes, sha256 } from './read-local-files.ts';
 import { secretPath } from './server-files.ts';
 
 const secretFile = 'cluster.secret';

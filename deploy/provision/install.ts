@@ -1,6 +1,6 @@
 // Installs programs and files on a server. Nothing here starts or restarts a node.
 import { chasquiArchive, zooKeeperArchive } from './archives.ts';
-import { isSingle, type ServerCluster, zooKeeperIdOf } from './cluster.ts';
+import { isSingle, type ServerCluster, zooKeeperIdOf } from './inspect-cluster.ts';
 import type { Server } from './inspect-server.ts';
 import { installedDirectory, unpackRelease } from './releases.ts';
 import { base64, shellQuote } from './remote-shell.ts';

@@ -5,10 +5,10 @@ import { safeLines } from '../../tui/text/safe-text.ts';
 import { applyChanges } from './apply-changes.ts';
 import { backUp } from './backups/back-up.ts';
 import { restoreSet } from './backups/restore.ts';
-import { openCluster } from './cluster.ts';
+import { openCluster } from './inspect-cluster.ts';
 import { PreflightError, ProvisionError } from './errors.ts';
 import { reportInterruption } from './interruption.ts';
-import { provisionMachine } from './prepared-machine.ts';
+import { provisionMachine } from './provision-prepared-machine.ts';
 import { closeConnections } from './ssh-options.ts';
 import { finalize, rollBack, upgrade } from './upgrade.ts';
 

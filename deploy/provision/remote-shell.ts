@@ -5,7 +5,7 @@ import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { PreflightError, ProvisionError } from './errors.ts';
-import { deployPath, readText } from './laptop-files.ts';
+import { deployPath, readText } from './read-local-files.ts';
 import { sshOptionsFor } from './ssh-options.ts';
 
 const stepFiles = [

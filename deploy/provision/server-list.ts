@@ -1,7 +1,7 @@
 // Reads and checks the list of servers, usually servers.txt.
 import { existsSync } from 'node:fs';
 import { PreflightError } from './errors.ts';
-import { readBytes, readText } from './laptop-files.ts';
+import { readBytes, readText } from './read-local-files.ts';
 
 /** One line of the list. */
 export interface ListedServer {

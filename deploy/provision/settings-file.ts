@@ -1,7 +1,7 @@
 // The text of a node's settings file, in the syntax of systemd's EnvironmentFile.
-import { parseEnvFile, type Setting } from '../../tui/commands/serve/parse-settings.ts';
+import { parseEnvFile, type Setting } from '../../tui/commands/serve/parse-env-file.ts';
 import { PreflightError } from './errors.ts';
-import { operatorPath, readText } from './laptop-files.ts';
+import { operatorPath, readText } from './read-local-files.ts';
 
 const prefix = 'CHASQUI_NODE_';
 export const holdKey = 'MAX_FEATURE_LEVEL';

@@ -8,7 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ownArchive, ownVersion } from './archives.ts';
 import { hasExpiredCertificate, servesClients } from './certificate-trust.ts';
 import { checkServersAndData } from './check-servers.ts';
-import { requireInstalled, type ServerCluster } from './cluster.ts';
+import { requireInstalled, type ServerCluster } from './inspect-cluster.ts';
 import { PreflightError, ProvisionError } from './errors.ts';
 import type { Server } from './inspect-server.ts';
 import { checkSettings, haveSettingsChanged, putSettings, replaceSettings } from './install.ts';

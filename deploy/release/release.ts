@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { isOnPath } from '../../tui/commands/up/cluster/install-debian-packages.ts';
-import { PlatformDirectoryBuilder, platforms } from './broker-directories.ts';
+import { PlatformDirectoryBuilder, platforms } from './platform-directory-builder.ts';
 import { packClient } from './client-package.ts';
 import { packDebian } from './debian-package.ts';
 import { packDirectory, writeFile } from './release-files.ts';

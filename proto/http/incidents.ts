@@ -1,7 +1,7 @@
 import { type Static, Type } from 'typebox';
 import { limits } from '../limits.ts';
 import { Counter, component, exactObject, oneOf, optionalInteger } from './common-schemas.ts';
-import { incidentFields } from './why.ts';
+import { incidentFields } from './group-diagnosis.ts';
 
 /** `GET /v1/queues/{name}/incidents` */
 export const IncidentList = component('IncidentList', {

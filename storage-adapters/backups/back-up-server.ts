@@ -14,7 +14,7 @@ import { sql } from '../generated/sql.ts';
 import { invalid } from '../partition-rules.ts';
 import { readNodeIdentity } from '../queries/node-row.ts';
 import { mebibyte, type StoreDisk } from './backup-space-guard.ts';
-import { BackupTableWriter } from './draft-tables.ts';
+import { BackupTableWriter } from './backup-table-writer.ts';
 import {
   type BackupOptions,
   type BackupSource,

@@ -5,7 +5,7 @@ import { rowBytesOf } from '../dialects/server/run-transaction.ts';
 import { fromSqliteError, openWithoutChanges, shareLock } from '../dialects/sqlite-connection.ts';
 import type { Insertion, SqlValue } from '../queries/query.ts';
 import { mebibyte } from './backup-space-guard.ts';
-import { insertionOf } from './draft-tables.ts';
+import { insertionOf } from './backup-table-writer.ts';
 
 /** The limits of one transaction. It takes at least one row. */
 const transactionMax = { rows: 4096, bytes: 4 * mebibyte };

@@ -1,6 +1,6 @@
 import type { Knex } from 'knex';
 import { migrations } from '../../migrations/migrations.ts';
-import { createLossTableSql, lossTables } from '../queries/lost-write-rows.ts';
+import { createLossTableSql, lossTables } from '../queries/lost-write-detection.ts';
 
 /** The steps of a restore that change the schema, for one kind of database server. */
 export interface TableReplacement {

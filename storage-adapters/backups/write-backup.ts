@@ -6,7 +6,7 @@ import Database from 'better-sqlite3';
 import { fromSqliteError, syncDirectory } from '../dialects/sqlite-connection.ts';
 import { StorageError } from '../storage-adapter.ts';
 import { BackupSpaceGuard, type StoreDisk } from './backup-space-guard.ts';
-import { createDraft, deleteKilledDrafts } from './draft-file.ts';
+import { createDraft, deleteKilledDrafts } from './temporary-backup-file.ts';
 
 const checkEveryMs = 25;
 const syncEveryMs = 5;

@@ -1,5 +1,5 @@
 import { test } from 'uvu';
-import { registerSameResults } from '../conformance/same-results.ts';
+import { registerSameResults } from '../conformance/compare-with-memory-store.ts';
 import { sqliteStore } from '../test/sqlite-store.ts';
 
 registerSameResults(sqliteStore, { runs: 120 });

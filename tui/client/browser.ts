@@ -10,7 +10,7 @@ import {
   createClient,
   endpointFromOptions,
 } from './create-client.ts';
-import { knownOptions } from './known-options.ts';
+import { knownOptions } from './unknown-option-checks.ts';
 import { Reject } from './worker/worker.ts';
 
 export type * from './client.ts';

@@ -13,7 +13,7 @@ export type {
   GrantPage,
   NewServiceToken,
   ServiceToken,
-} from '../../proto/http/access.ts';
+} from '../../proto/http/grants-and-tokens.ts';
 export type {
   AffectedGroup,
   BrokerCause,
@@ -21,7 +21,11 @@ export type {
   BrokerCausesQuery,
   CurrentIncident,
 } from '../../proto/http/broker-causes.ts';
-export type { ListClientsQuery, MqttClient, MqttClientPage } from '../../proto/http/clients.ts';
+export type {
+  ListClientsQuery,
+  MqttClient,
+  MqttClientPage,
+} from '../../proto/http/mqtt-clients.ts';
 export type {
   Cluster,
   ClusterEvents,
@@ -43,7 +47,7 @@ export type {
   FinishedPage,
   FinishedQuery,
 } from '../../proto/http/finished-messages.ts';
-export type { History, HistoryQuery } from '../../proto/http/history.ts';
+export type { History, HistoryQuery } from '../../proto/http/chart-history.ts';
 export type { BrokerIncidentsQuery } from '../../proto/http/incidents.ts';
 export type { CancelPrefixResult, CancelResult, PrefixCount } from '../../proto/http/jobs.ts';
 export type { MessageEnd } from '../../proto/http/message-results.ts';
@@ -153,7 +157,7 @@ export type { RetryOptions } from './resources/group-messages.ts';
 export type { WhyOptions } from './resources/groups.ts';
 export type { AckOptions, EndedMessage } from './resources/job-results.ts';
 export type { SendOptions } from './resources/messages.ts';
-export type { NamedJob, NamedQueue } from './resources/named-queue.ts';
+export type { NamedJob, NamedQueue } from './resources/named-job-types.ts';
 export type { QueueClient } from './resources/queue-client.ts';
 export type { CancelPrefixOptions, Job } from './resources/queues.ts';
 export type { RedriveOptions, RedriveStep } from './resources/redrive-at-rate.ts';

@@ -16,7 +16,7 @@ import {
   endpointFromOptions,
   toNodeList,
 } from './create-client.ts';
-import { knownOptions, type MethodUsage } from './known-options.ts';
+import { knownOptions, type MethodUsage } from './unknown-option-checks.ts';
 import type { OnLearned } from './nodes/node-discovery.ts';
 import type { LearnedNodes } from './nodes/node-list.ts';
 import {

@@ -9,7 +9,7 @@ export {
   type ContextMark,
   contextColors,
   contextMarkOf,
-} from './contexts/context-mark.ts';
+} from './contexts/context-safeguards.ts';
 export {
   ContextStore,
   configDirectory,

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type ChasquiError, connect } from '../client/client.ts';
-import { commandForms } from './command-forms.ts';
+import { commandForms } from './command-form-registry.ts';
 import { withCommands } from './test/with-commands.ts';
 
 const codeOf = (call: Promise<unknown>) =>

@@ -13,7 +13,7 @@ import { quotaSettings } from '../../proto/quotas.ts';
 import { scheduleOptions } from '../../proto/schedule-options.ts';
 import { optionLabel, optionName } from '../text/option-text.ts';
 import { flagName, flagsOf } from './option-flags.ts';
-import { create } from './subscriptions/sub-commands.ts';
+import { create } from './subscriptions/subscription-commands.ts';
 
 const messages = { ...messageOptions, ...queueMessageOptions, ...topicMessageOptions };
 const tables = [groupOptions, newTopicOptions, messages, scheduleOptions, quotaSettings];

@@ -36,14 +36,14 @@ const histories = () => import('./stats/history.ts');
 const takingBack = () => import('./groups/take-back.ts');
 const queues = () => import('./queues/queue-commands.ts');
 const topics = () => import('./topics/topic-commands.ts');
-const subs = () => import('./subscriptions/sub-commands.ts');
+const subs = () => import('./subscriptions/subscription-commands.ts');
 const schedules = () => import('./schedules/schedule-commands.ts');
 const users = () => import('./users/user-commands.ts');
 const queueKind = async () => (await queues()).queueKind;
 
 function groupCommands(noun: string, kind: () => Promise<GroupKind>): Loaders {
   const shared = sharedWith(noun, kind);
-  const manage = () => import('./groups/manage-commands.ts');
+  const manage = () => import('./groups/purge-pause-delete-commands.ts');
   return {
     ...shared(resources, 'ls', 'info', 'update', 'rm'),
     ...shared(() => import('./diagnosis/group-why.ts'), 'why'),
@@ -133,7 +133,7 @@ const registry: Readonly<Loaders> = {
   'cluster events': async () => (await import('./cluster/events.ts')).events,
   'cluster settings': async () => (await import('./cluster/settings.ts')).settings,
   'cluster drain': async () => (await import('./cluster/drain.ts')).drain,
-  'cluster lead': async () => (await import('./cluster/lead.ts')).lead,
+  'cluster lead': async () => (await import('./cluster/transfer-leadership.ts')).lead,
   'cluster replace-key': async () => (await import('./cluster/replace-key.ts')).replaceKey,
   'cluster recover': async () => (await import('./cluster/recover.ts')).recover,
   'cluster replace-secret': async () => (await import('./cluster/replace-secret.ts')).replaceSecret,
@@ -143,7 +143,7 @@ const registry: Readonly<Loaders> = {
   'storage backup': async () => (await import('./storage/backup.ts')).backup,
   'storage restore': async () => (await import('./storage/restore.ts')).restore,
   'storage set-aside': async () => (await import('./storage/set-aside.ts')).setAside,
-  'storage renew': async () => (await import('./storage/renew.ts')).renew,
+  'storage renew': async () => (await import('./storage/renew-store-identity.ts')).renew,
   'cert dev': async () => (await import('./cert/dev.ts')).dev,
   ...from(
     'user',

@@ -30,7 +30,7 @@ import {
   text as textOption,
 } from './option.ts';
 import { flagsForUpdate, flagsOf, readFlags, typedValues } from './option-flags.ts';
-import { withHiddenCount } from './print/hidden-rows.ts';
+import { withHiddenCount } from './print/hidden-row-count.ts';
 import { type TableView, text } from './print/output-view.ts';
 import { withClusterStatus } from './print/placement-rows.ts';
 

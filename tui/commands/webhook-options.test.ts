@@ -6,7 +6,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { secret } from '../../broker/webhooks/test/with-target.ts';
-import { commandForms } from './command-forms.ts';
+import { commandForms } from './command-form-registry.ts';
 import { withCommands } from './test/with-commands.ts';
 
 /** Starts the example target, on a port that the system chooses. */

@@ -1,7 +1,7 @@
 import type { Tag } from 'cbor2';
 import { cbor } from './decoder-libraries.ts';
 import { decodingLimits } from './decoding-limits.ts';
-import { FloatSizes } from './short-floats.ts';
+import { FloatSizes } from './shorten-float32.ts';
 import { MapEntries, writeJson } from './write-json.ts';
 
 const tags = { dateText: 0, epochSeconds: 1, bignum: 2, negativeBignum: 3, selfDescribed: 55799 };

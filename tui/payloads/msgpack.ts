@@ -1,7 +1,7 @@
 import { decodeUtf8 } from '../../proto/shared/bytes.ts';
 import { msgpack } from './decoder-libraries.ts';
 import { checkLengths } from './msgpack-lengths.ts';
-import { FloatSizes } from './short-floats.ts';
+import { FloatSizes } from './shorten-float32.ts';
 import { MapEntries, writeJson } from './write-json.ts';
 
 /** Reads a string key with a space before it, because the library refuses the key `__proto__`. */

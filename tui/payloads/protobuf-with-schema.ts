@@ -4,7 +4,7 @@ import type { Field, Type } from 'protobufjs';
 import { protobuf, protojson } from './decoder-libraries.ts';
 import { createExactReader } from './protobuf-reader.ts';
 import { decodeWithoutSchema } from './protobuf-without-schema.ts';
-import { shortestFloat } from './short-floats.ts';
+import { shortestFloat } from './shorten-float32.ts';
 import { MapEntries } from './write-json.ts';
 
 type Message = Readonly<Record<string, unknown>> & { readonly $unknowns?: readonly Uint8Array[] };

@@ -1,7 +1,7 @@
 // Writes decoded values as JSON text. `JSON.stringify` would lose long integers, NaN, bytes and
 // keys that are no strings, and has no limits.
 import { decodingLimits, failureReasons } from './decoding-limits.ts';
-import type { FloatSizes } from './short-floats.ts';
+import type { FloatSizes } from './shorten-float32.ts';
 
 /** The entries of a map in their order. A key may be any value, and may repeat. */
 export class MapEntries {

@@ -4,9 +4,9 @@ import type { Chasqui } from '../client/client.ts';
 import { ChasquiError, type ContextMark } from '../client/internal.ts';
 import { describeError } from '../commands/print/describe-error.ts';
 import { type ClusterReport, fetchClusterReport } from '../operations/cluster/cluster-report.ts';
-import { fetchTotals } from '../operations/lists-and-totals.ts';
+import { fetchTotals } from '../operations/fetch-resource-overview.ts';
 import { addConnectionFlags, type CommandTarget } from '../text/suggested-commands.ts';
-import { DataPoller, type PollResult } from './polls.ts';
+import { DataPoller, type PollResult } from './data-poller.ts';
 
 /** A broker that the screen can show. */
 export interface BrokerTarget {

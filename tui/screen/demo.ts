@@ -6,7 +6,7 @@ import { errorText } from './broker-connection.ts';
 import { readIncidents } from './diagnosis/current-incidents.ts';
 import { incidentRepairs } from './diagnosis/incident-actions.ts';
 import { IncidentList } from './diagnosis/incident-list.ts';
-import { askIfProtected } from './dialogs/question.ts';
+import { askIfProtected } from './dialogs/question-dialog.ts';
 import { keysOf } from './key-bindings.ts';
 import type { Screen } from './screen.ts';
 import { justify, type Line, lineWidth, span } from './terminal/styled-line.ts';

@@ -16,7 +16,7 @@ import { inAndOutSeries, rateLine } from './terminal/charts.ts';
 import { keyLabel } from './terminal/input-events.ts';
 import { clickable, fitLine, justify, type Line, lineWidth, span } from './terminal/styled-line.ts';
 import { truncateName, truncateText, wrapWords } from './terminal/text-width.ts';
-import { type BackgroundJob, type StatusMessage, toneSigns } from './user-activity.ts';
+import { type BackgroundJob, type StatusMessage, toneSigns } from './status-log-and-jobs.ts';
 
 /**
  * The user, the context, its health and the rates. When space is short, the address goes first,

@@ -4,7 +4,7 @@ import { demoOf } from './demo.ts';
 import { incidentsAction } from './diagnosis/past-incidents.ts';
 import { openActivityLog } from './dialogs/activity-log.ts';
 import { openHelp, openPalette } from './dialogs/palette-and-help.ts';
-import { askQuestion } from './dialogs/question.ts';
+import { askQuestion } from './dialogs/question-dialog.ts';
 import { heldLeasesOf } from './messages/held-leases.ts';
 import type { Page, ScreenAction } from './page.ts';
 import type { Screen } from './screen.ts';

@@ -6,7 +6,7 @@ import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { type Chasqui, connect } from '../client/client.ts';
 import { seededRandom } from '../client/test/seeded-random.ts';
 import { withNode } from '../client/test/with-node.ts';
-import type { DrawnPane } from './frame.ts';
+import type { DrawnPane } from './draw-frame.ts';
 import { keysOf, keyTable } from './key-bindings.ts';
 import { pageActions } from './page-actions.ts';
 import { keyLabel } from './terminal/input-events.ts';

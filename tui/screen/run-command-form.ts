@@ -13,7 +13,7 @@ import {
   commandForms,
   parseDuration,
   previewDeletion,
-} from '../commands/command-forms.ts';
+} from '../commands/command-form-registry.ts';
 import { describeError } from '../commands/print/describe-error.ts';
 import { omitUndefined } from '../operations/omit-undefined.ts';
 import { optionName } from '../text/option-text.ts';
@@ -31,15 +31,15 @@ import {
   cancelChoice,
   commandWidthMax,
   protectedText,
-} from './dialogs/question.ts';
+} from './dialogs/question-dialog.ts';
 import { showSecret } from './dialogs/show-secret.ts';
 import type { TopicPathField } from './dialogs/topic-path-field.ts';
 import { refuseWhileSaving, unsavedWarning } from './messages/unsaved-warning.ts';
 import type { ScreenAction } from './page.ts';
-import type { PollCall, PollResult } from './polls.ts';
+import type { PollCall, PollResult } from './data-poller.ts';
 import type { Screen } from './screen.ts';
 import { truncateText } from './terminal/text-width.ts';
-import type { BackgroundJob } from './user-activity.ts';
+import type { BackgroundJob } from './status-log-and-jobs.ts';
 
 /** The form in which a command asks for its values. */
 export interface CommandFormOptions {

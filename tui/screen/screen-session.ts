@@ -1,5 +1,5 @@
 import { errorText } from './broker-connection.ts';
-import { drawFrame, type ScreenFrame } from './frame.ts';
+import { drawFrame, type ScreenFrame } from './draw-frame.ts';
 import { keysOf, noEffectText } from './key-bindings.ts';
 import { loginWatcherOf } from './login-watcher.ts';
 import type { Page, ScreenAction } from './page.ts';
@@ -22,7 +22,7 @@ import {
 import { sliceLine } from './terminal/styled-line.ts';
 import { fieldKeys, type TextEdit } from './terminal/text-field.ts';
 import { truncateText } from './terminal/text-width.ts';
-import type { StatusTone } from './user-activity.ts';
+import type { StatusTone } from './status-log-and-jobs.ts';
 import { welcomeIfLoggedOut } from './views/contexts/welcome.ts';
 import { openFlow } from './views/flow/flow-map.ts';
 

@@ -1,5 +1,5 @@
 import { usageError } from '../commands/command-error.ts';
-import type { ScreenFrame } from './frame.ts';
+import type { ScreenFrame } from './draw-frame.ts';
 import type { ScreenOptions, Terminal } from './screen.ts';
 import { ScreenSession } from './screen-session.ts';
 import { isTooSmall, type Size, smallestSize } from './terminal/box.ts';

@@ -1,4 +1,4 @@
-import type { Timeline } from '../../core/cluster/recovery/timeline.ts';
+import type { Timeline } from '../../core/cluster/recovery/cluster-timeline.ts';
 import type { PartitionRecord } from '../../core/cluster/replica/partition-record.ts';
 import type { Proposal } from '../../core/cluster/replica/replica-input.ts';
 import type { ClusterRecord, ControllerSeat } from '../coordinator.ts';

@@ -7,7 +7,7 @@ import type {
   RecoveryRequest,
 } from '../../core/cluster/recovery/store-admission.ts';
 import type { StoreReport } from '../../core/cluster/recovery/store-report.ts';
-import { firstTimeline } from '../../core/cluster/recovery/timeline.ts';
+import { firstTimeline } from '../../core/cluster/recovery/cluster-timeline.ts';
 import type { ProposalOutcome } from '../../core/cluster/replica/replica-input.ts';
 import { emptyNodeContents, readNodes, readRecords, registeredNodes } from './cluster-reads.ts';
 import { emptyData, placementChange, writeChange } from './cluster-transactions.ts';

@@ -9,7 +9,7 @@ import type {
   PartitionRevival,
   RecoveredStore,
   Timeline,
-} from '../../core/cluster/recovery/timeline.ts';
+} from '../../core/cluster/recovery/cluster-timeline.ts';
 import type { InSyncMember, PartitionRecord } from '../../core/cluster/replica/partition-record.ts';
 import type { RegisteredStore } from '../../core/cluster/replica/store-identity.ts';
 import type { ClusterRecord, ControllerSeat } from '../coordinator.ts';

@@ -1,5 +1,5 @@
 import { assert } from '../../core/assert.ts';
-import type { Timeline } from '../../core/cluster/recovery/timeline.ts';
+import type { Timeline } from '../../core/cluster/recovery/cluster-timeline.ts';
 import type {
   PartitionRecord,
   VersionedRecord,

@@ -8,10 +8,10 @@ import {
   nameOfPattern,
 } from '../../../proto/shared/text/topics/address-pattern.ts';
 import { assert } from '../assert.ts';
-import { memoryChargeOf } from '../memory/catalog-bytes.ts';
+import { memoryChargeOf } from '../memory/catalog-heap-estimate.ts';
 import { ByteTally } from '../memory/memory-budget.ts';
-import type { MqttSessionRecord } from '../mqtt/client-record.ts';
-import { MqttSessionRecords } from '../mqtt/client-records.ts';
+import type { MqttSessionRecord } from '../mqtt/mqtt-session-record.ts';
+import { MqttSessionRecords } from '../mqtt/mqtt-session-records.ts';
 import { topicOfFilter } from '../routing/topic-filter.ts';
 import type { ScheduleRecord } from '../schedules/schedule-record.ts';
 import {
@@ -35,7 +35,7 @@ import {
   NamedRecords,
   SessionRecords,
   UserRecords,
-} from './named-records.ts';
+} from './record-collections.ts';
 import { QuotaIndex } from './quotas.ts';
 
 export interface ClusterIdentity {

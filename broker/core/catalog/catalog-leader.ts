@@ -1,8 +1,8 @@
 import type { IEntry } from '../../../proto/log/log-messages.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
 import type { InputOf, PartitionEffect, RefusedOutcome } from '../partition/partition-input.ts';
-import { CommitWaiters } from '../partition/pending-operations.ts';
-import { isClientEntry, isKnownEntry } from './catalog-entries.ts';
+import { CommitWaiters } from '../partition/commit-waiters.ts';
+import { isClientEntry, isKnownEntry } from './entry-predicates.ts';
 import type { CatalogState } from './catalog-state.ts';
 import { timeOfClientEntry } from './mqtt-session-changes.ts';
 import { refuseBeyondQuota } from './quotas.ts';

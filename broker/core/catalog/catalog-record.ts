@@ -4,7 +4,11 @@ import { type QuotaSettings, quotaSettings } from '../../../proto/quotas.ts';
 import { assert } from '../assert.ts';
 import { type DefinitionIdentity, identityOf } from '../groups/group-definition.ts';
 import { decodeGroupOptions, type GroupOptions } from '../groups/group-options.ts';
-import { clientState, type MqttSessionRecord, mqttSessionRecordOf } from '../mqtt/client-record.ts';
+import {
+  clientState,
+  type MqttSessionRecord,
+  mqttSessionRecordOf,
+} from '../mqtt/mqtt-session-record.ts';
 import { type ScheduleRecord, scheduleOf } from '../schedules/schedule-record.ts';
 import { type AccessGrant, isPermission } from './access/authorize.ts';
 

@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import { levelNeededBy } from '../../../proto/log/feature-level.ts';
 import { Entry, type IEntry } from '../../../proto/log/log-messages.ts';
 import { defaultGroupOptions } from '../groups/group-options.ts';
-import { isKnownEntry } from './catalog-entries.ts';
+import { isKnownEntry } from './entry-predicates.ts';
 import { CatalogState } from './catalog-state.ts';
 
 const options = defaultGroupOptions;

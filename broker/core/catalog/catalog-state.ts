@@ -8,7 +8,7 @@ import type { StateMachine, StatePart } from '../log/state-machine.ts';
 import { topicOfFilter } from '../routing/topic-filter.ts';
 import { scheduleOf } from '../schedules/schedule-record.ts';
 import { CatalogContents, type RemovableRecord } from './catalog-contents.ts';
-import { hasExpectedVersion, isClientEntry, mayRevokePermissions } from './catalog-entries.ts';
+import { hasExpectedVersion, isClientEntry, mayRevokePermissions } from './entry-predicates.ts';
 import {
   type CatalogRecord,
   checkpointKeyOf,

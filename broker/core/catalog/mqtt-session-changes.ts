@@ -7,13 +7,13 @@ import {
   clientName,
   filterOf,
   type MqttSessionRecord,
-} from '../mqtt/client-record.ts';
+} from '../mqtt/mqtt-session-record.ts';
 import {
   collectsFrom,
   type MqttSessionRecords,
   type TopicTopology,
   withNeededPartitions,
-} from '../mqtt/client-records.ts';
+} from '../mqtt/mqtt-session-records.ts';
 import type { TopicRecord } from './catalog-record.ts';
 
 interface Catalog extends TopicTopology {

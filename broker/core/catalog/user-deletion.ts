@@ -1,9 +1,9 @@
 // The rules for deleting a user. A deleted user stays in the catalog as a disabled one, until an
 // admin frees the name.
-import type { MqttSessionRecord } from '../mqtt/client-record.ts';
-import type { MqttSessionRecords } from '../mqtt/client-records.ts';
+import type { MqttSessionRecord } from '../mqtt/mqtt-session-record.ts';
+import type { MqttSessionRecords } from '../mqtt/mqtt-session-records.ts';
 import type { GrantRecord, SessionRecord, UserRecord } from './catalog-record.ts';
-import type { GrantRecords, SessionRecords, UserRecords } from './named-records.ts';
+import type { GrantRecords, SessionRecords, UserRecords } from './record-collections.ts';
 
 interface Catalog {
   readonly users: UserRecords;

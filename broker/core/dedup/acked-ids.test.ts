@@ -6,7 +6,7 @@ import type { ReplyValue } from '../partition/partition-input.ts';
 import { OneQueueLeader } from '../partition/test/one-queue-leader.ts';
 import { applyOne } from '../partition/test/test-leader.ts';
 import { KeptIds } from './acked-ids.ts';
-import { hashOf } from './id-table.ts';
+import { hashOf } from './id-hash-table.ts';
 
 const keeping = { dedupUntil: 'end', keepAckedIds: true } as const;
 const plain = { dedupId: 'a' } as const;

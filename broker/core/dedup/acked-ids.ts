@@ -15,8 +15,8 @@ import type { IEarlyTrim, ISettled } from '../../../proto/log/log-messages.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { CheckpointBlocks } from '../packed/checkpoint-blocks.ts';
 import type { TableBlock, TableRow } from '../packed/sorted-table.ts';
-import { hashOf, IdHashTable, idIn } from './id-table.ts';
-import { senderIn } from './unique-ids.ts';
+import { hashOf, IdHashTable, idIn } from './id-hash-table.ts';
+import { senderIn } from './unique-job-ids.ts';
 
 /** The first key under which a checkpoint stores blocks of kept ids: above queue ids. */
 const firstPart = 2 ** 47;
@@ -55,7 +55,7 @@ function jobIn(row: TableRow): AckedJob {
 
 /**
  * Whether anybody can still read the end of an acked job, in a history that begins at an offset.
- * Once the message is gone, an ack is found only by its result (message-ends.ts).
+ * Once the message is gone, an ack is found only by its result (await-message-ends.ts).
  */
 const isReadable = ({ offset, ackOffset, hasResult }: AckedJob, historyStart: number): boolean =>
   (hasResult ? ackOffset : offset) >= historyStart;

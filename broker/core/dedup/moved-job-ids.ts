@@ -15,7 +15,7 @@
 // result. So its offset is shifted beyond all logs, and only a mover who may replace the job shifts
 // it back.
 import type { IJobOrigin, IMessage } from '../../../proto/log/log-messages.ts';
-import { jobOwnerOf } from './unique-ids.ts';
+import { jobOwnerOf } from './unique-job-ids.ts';
 
 /** Begins the idempotency key of a copy that `queue move` makes. No user name has a `$`. */
 export const copyKeyPrefix = '$copy/';

@@ -8,7 +8,7 @@ import {
   type SampleSize,
   sampleShareText,
   sampleSizeText,
-} from '../../../proto/shared/diagnosis/comparison/sample-share-text.ts';
+} from '../../../proto/shared/diagnosis/comparison/sample-proportion-text.ts';
 import {
   capitalized,
   errorPhrase,
@@ -20,7 +20,7 @@ import { runTimesAgree } from '../../../proto/shared/diagnosis/groups/load-chang
 import { isIdentified } from '../../../proto/shared/diagnosis/worker-name.ts';
 import { joinWords } from '../../../proto/shared/text/join-words.ts';
 import type { CausePart } from './failures/failure-sample.ts';
-import { valueIn } from './traits/message-terms.ts';
+import { valueIn } from './traits/trait-predicates.ts';
 import { describeTrait, withTraitPhrase } from './traits/trait-text.ts';
 import type { Flood } from './waits/compare-arrivals.ts';
 import type { Starvation } from './waits/compare-priorities.ts';

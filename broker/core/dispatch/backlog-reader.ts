@@ -1,7 +1,7 @@
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { OffsetIndex, OffsetRun } from '../groups/offset-index.ts';
 import { passedOverMax } from '../groups/order/delivery-lane.ts';
-import { type DeliveryCandidate, NextOffsetsBuffer } from './offset-window.ts';
+import { type DeliveryCandidate, NextOffsetsBuffer } from './next-offsets-buffer.ts';
 
 /** The most message offsets that one read of the message index returns. */
 export const scanLimit = 1_000;

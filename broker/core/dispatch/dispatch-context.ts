@@ -2,7 +2,7 @@
 // `DispatchContext`, and returns the actions that `partition/dispatch-runner.ts` then performs.
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { AdmissionGate } from '../postpone/admission-gate.ts';
-import type { RuleMatchRequest } from '../postpone/match-request.ts';
+import type { RuleMatchRequest } from '../postpone/rule-match-request.ts';
 import type { ExpiryScan } from './expiry-scan.ts';
 import type { LeaseContext } from './leases/grant-lease.ts';
 import type { EndingMessage, LeaseGrant, WaitingConsumer } from './leases/lease.ts';

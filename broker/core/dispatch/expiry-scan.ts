@@ -1,6 +1,6 @@
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { BacklogReader } from './backlog-reader.ts';
-import type { DeliveryCandidate } from './offset-window.ts';
+import type { DeliveryCandidate } from './next-offsets-buffer.ts';
 
 /** How many of a group's oldest messages are read at a time to check them for expiry. */
 const headCheckRows = 100;

@@ -4,7 +4,7 @@ import { type DataPartitionState, messageSize } from '../groups/data-partition-s
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { OffsetRun } from '../groups/offset-index.ts';
 import type { ChosenMessage } from '../groups/order/delivery-lane.ts';
-import { readyMatchRequestOf } from '../postpone/match-request.ts';
+import { readyMatchRequestOf } from '../postpone/rule-match-request.ts';
 import type { PostponeRule } from '../postpone/postpone-rule.ts';
 import { readyCount } from '../postpone/postponed-messages.ts';
 import { BacklogReader } from './backlog-reader.ts';
@@ -16,9 +16,9 @@ import { LeaseTable } from './leases/lease-table.ts';
 import type { LeaseClaim } from './leases/lease-token.ts';
 import { groupCapacity, keyCapacity } from './limits/delivery-limits.ts';
 import { MessagePicker } from './message-picker.ts';
-import { decodePickedMessages, expiredAmong, type ReadRow } from './message-rows.ts';
-import type { DeliveryCandidate } from './offset-window.ts';
-import { ReceiveMemoryAllocator } from './receive-memory.ts';
+import { decodePickedMessages, expiredAmong, type ReadRow } from './decode-picked-messages.ts';
+import type { DeliveryCandidate } from './next-offsets-buffer.ts';
+import { ReceiveMemoryAllocator } from './receive-memory-allocator.ts';
 
 /** Counts the due messages without a lease. Unlike `ready`, this includes the postponed ones. */
 export function backlogOf(group: DeliveryGroup, leases: LeaseTable | undefined): number {

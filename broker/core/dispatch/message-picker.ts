@@ -14,9 +14,9 @@ import type { WaitingConsumer } from './leases/lease.ts';
 import { type GroupWithLeases, groupCapacity, keyCapacity } from './limits/delivery-limits.ts';
 import { HoldBypassPicker } from './limits/hold-bypass-picker.ts';
 import { wholeGroup } from './limits/holds.ts';
-import type { DeliveryCandidate } from './offset-window.ts';
-import type { ReceiveMemoryAllocator } from './receive-memory.ts';
-import { type Audience, Audiences } from './share-audiences.ts';
+import type { DeliveryCandidate } from './next-offsets-buffer.ts';
+import type { ReceiveMemoryAllocator } from './receive-memory-allocator.ts';
+import { type Audience, Audiences } from './shared-subscription-audiences.ts';
 
 /** A group with its consumers, as its dispatcher keeps them. */
 interface Served extends GroupWithLeases {

@@ -9,7 +9,7 @@ import {
   type NaiveMessage,
   type NaiveQueue,
 } from '../../test/simulation/naive-queue.ts';
-import { unpackOffsets } from '../packed/offset-pack.ts';
+import { unpackOffsets } from '../packed/offset-delta-codec.ts';
 import { DataPartitionState } from './data-partition-state.ts';
 
 /*

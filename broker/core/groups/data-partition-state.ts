@@ -21,7 +21,7 @@ import { KeptIds, keptIdsCutOf } from '../dedup/acked-ids.ts';
 import { DedupTable, type KnownId } from '../dedup/dedup-table.ts';
 import { PackedDedupIds } from '../dedup/packed-dedup-ids.ts';
 import { SenderTables } from '../dedup/sender-tables.ts';
-import { UniqueIdTables } from '../dedup/unique-ids.ts';
+import { UniqueIdTables } from '../dedup/unique-job-ids.ts';
 import { hashBytes } from '../log/hash-bytes.ts';
 import { type MessageEndObserver, PrunableEntries } from '../log/prunable-entries.ts';
 import type { StateMachine, StatePart } from '../log/state-machine.ts';

@@ -1,4 +1,4 @@
-import { isRecoveryBetween } from '../cluster/recovery/timeline.ts';
+import { isRecoveryBetween } from '../cluster/recovery/cluster-timeline.ts';
 import type { DeliveryGroup } from './delivery-group.ts';
 
 /**

@@ -12,7 +12,7 @@ import {
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { assert } from '../assert.ts';
 import type { KeptIdsCut } from '../dedup/acked-ids.ts';
-import type { UniqueJobIds } from '../dedup/unique-ids.ts';
+import type { UniqueJobIds } from '../dedup/unique-job-ids.ts';
 import type { MessageEndObserver } from '../log/prunable-entries.ts';
 import { EndedIntervals, IntervalSet } from '../packed/interval-set.ts';
 import { asEarlierRule, noRules, type PostponeRule } from '../postpone/postpone-rule.ts';
@@ -34,7 +34,7 @@ import {
   openParts,
 } from './miscount-repair.ts';
 import type { OrderIndex } from './order/order-index.ts';
-import { noneTakenBack, withTakeBack } from './reclaimed-messages.ts';
+import { noneTakenBack, withTakeBack } from './taken-back-messages.ts';
 import type { StateSize } from './state-size.ts';
 
 /**

@@ -1,5 +1,5 @@
 import { countBefore } from '../../../proto/shared/binary-search.ts';
-import { packOffsets } from '../packed/offset-pack.ts';
+import { packOffsets } from '../packed/offset-delta-codec.ts';
 
 /** A batch of successive message offsets from the index of a group. */
 export interface OffsetRun {

@@ -1,4 +1,4 @@
-import type { HistoryLimits } from './history-sampler.ts';
+import type { HistoryLimits } from './retention-sampler.ts';
 
 /** An offset at which the history can be trimmed. */
 export interface TrimPoint {

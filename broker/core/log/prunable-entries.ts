@@ -1,5 +1,5 @@
 import { IntervalSet } from '../packed/interval-set.ts';
-import { ReleasedTopicRanges } from './released-ranges.ts';
+import { ReleasedTopicRanges } from './released-topic-ranges.ts';
 
 /** Learns which log entries a group no longer needs, so that they can be deleted from the store. */
 export interface MessageEndObserver {

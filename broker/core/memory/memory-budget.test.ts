@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { IEntry } from '../../../proto/log/log-messages.ts';
 import { CatalogState } from '../catalog/catalog-state.ts';
-import { memoryGrowthOf } from './catalog-bytes.ts';
+import { memoryGrowthOf } from './catalog-heap-estimate.ts';
 import { ByteTally, MemoryBudget } from './memory-budget.ts';
 
 test('a user gets three quarters of the bytes that the others leave, and the refusal names the budget', () => {

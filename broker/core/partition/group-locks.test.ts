@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import { GroupLocks, type WaitingRequest } from './group-locks.ts';
-import { CommitWaiters } from './pending-operations.ts';
+import { CommitWaiters } from './commit-waiters.ts';
 import { OneQueueLeader } from './test/one-queue-leader.ts';
 
 function createLocks() {

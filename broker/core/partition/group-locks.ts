@@ -18,7 +18,7 @@
 import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { InputOf } from './partition-input.ts';
-import type { CommitWaiters } from './pending-operations.ts';
+import type { CommitWaiters } from './commit-waiters.ts';
 
 /** One reason why a group is locked. It names the messages that its entry takes from consumers. */
 interface Hold {

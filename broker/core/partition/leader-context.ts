@@ -29,14 +29,14 @@ import type { DataPartitionState } from '../groups/data-partition-state.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
 import type { AdmissionGate } from '../postpone/admission-gate.ts';
-import type { RuleMatchRequest } from '../postpone/match-request.ts';
+import type { RuleMatchRequest } from '../postpone/rule-match-request.ts';
 import { GroupLocks } from './group-locks.ts';
 import { FailureStreaks } from './leases/failure-streaks.ts';
 import { BacklogLimits } from './overflow/backlog-limits.ts';
 import type { PartitionEffect, ReadRequester, ReplyValue } from './partition-input.ts';
-import { CommitWaiters } from './pending-operations.ts';
+import { CommitWaiters } from './commit-waiters.ts';
 import { DebounceDeadlines } from './publish/debounce-deadlines.ts';
-import { EntryReadQueue } from './row-reads.ts';
+import { EntryReadQueue } from './entry-read-queue.ts';
 import {
   expiredEntry,
   type PostponedMessage,

@@ -9,14 +9,14 @@ import type {
 import type { DefinitionChanges } from '../catalog/definition-changes.ts';
 import type { LeaseGrant, LeaseHolder, WaitingConsumer } from '../dispatch/leases/lease.ts';
 import type { LeaseClaim } from '../dispatch/leases/lease-token.ts';
-import type { ReadRow } from '../dispatch/message-rows.ts';
+import type { ReadRow } from '../dispatch/decode-picked-messages.ts';
 import type { IncidentChange } from '../groups/incident-records.ts';
 import type { OffsetRun } from '../groups/offset-index.ts';
 import type { AppendedEntries } from '../log/partition-log.ts';
 import type { SentMessage } from '../mqtt/inbox.ts';
-import type { RuleMatchRequest, RuleMatchResult } from '../postpone/match-request.ts';
+import type { RuleMatchRequest, RuleMatchResult } from '../postpone/rule-match-request.ts';
 import type { RunPlan } from '../schedules/plan-run.ts';
-import type { SkippableMessages } from '../topics/time-skip.ts';
+import type { SkippableMessages } from '../topics/skippable-messages.ts';
 
 /**
  * The users and automatic topics whose quota of bytes is full, each with the refusal for a new

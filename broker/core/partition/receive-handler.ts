@@ -1,9 +1,9 @@
 import { limits } from '../../../proto/limits.ts';
 import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import type { WaitingConsumer } from '../dispatch/leases/lease.ts';
-import { fixedReservation } from '../dispatch/receive-memory.ts';
+import { fixedReservation } from '../dispatch/receive-memory-allocator.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import type { Stager } from '../postpone/stager.ts';
+import type { Stager } from '../postpone/postponed-message-stager.ts';
 import { endEmptyReceive, runDispatcher } from './dispatch-runner.ts';
 import type { LeaderContext } from './leader-context.ts';
 import { LeaderPart } from './leader-part.ts';

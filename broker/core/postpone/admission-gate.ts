@@ -1,5 +1,5 @@
 import type { LeaseTable } from '../dispatch/leases/lease-table.ts';
-import { takeFirst } from '../first-items.ts';
+import { takeFirst } from '../take-first.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { ChoiceContext, ChosenMessage } from '../groups/order/delivery-lane.ts';
 import { hasConditions } from './postpone-rule.ts';

@@ -1,10 +1,10 @@
 import { Entry } from '../../../proto/log/log-messages.ts';
 import type { Steps } from '../../../proto/shared/stepwise-work.ts';
-import type { ReadRow } from '../dispatch/message-rows.ts';
+import type { ReadRow } from '../dispatch/decode-picked-messages.ts';
 import { messageSize } from '../groups/data-partition-state.ts';
 import { formatMessageId } from '../routing/message-id.ts';
 import { parseSearchInSteps } from '../search/parse-search.ts';
-import type { CheckedMessage, RuleMatchRequest, RuleMatchResult } from './match-request.ts';
+import type { CheckedMessage, RuleMatchRequest, RuleMatchResult } from './rule-match-request.ts';
 
 /** Tests the rows that a leader has read against its group's rule of postponement. */
 export function* matchRule(

@@ -3,7 +3,7 @@ import { Entry, type IFilledMessage, type IMessage } from '../../../proto/log/lo
 import { undatedAt } from '../../../proto/shared/postponement.ts';
 import { scanLimit } from '../dispatch/backlog-reader.ts';
 import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
-import type { ReadRow } from '../dispatch/message-rows.ts';
+import type { ReadRow } from '../dispatch/decode-picked-messages.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { DueMessages } from '../partition/due-messages.ts';
 import type { LeaderContext } from '../partition/leader-context.ts';
@@ -11,19 +11,19 @@ import { LeaderPart } from '../partition/leader-part.ts';
 import type { InputOf } from '../partition/partition-input.ts';
 import type { PostponedMessage } from '../partition/settle-entries.ts';
 import { dueTimeUnder, SlotAllocator } from './due-times.ts';
-import { KeyExpiryTimes, mayHaveJoinedLate } from './key-deadlines.ts';
+import { KeyExpiryTimes, mayHaveJoinedLate } from './key-expiry-times.ts';
 import {
   type CheckedMessage,
   hasWaited,
   matchRequestOf,
   type RuleMatchResult,
   readyMatchRequestOf,
-} from './match-request.ts';
+} from './rule-match-request.ts';
 import { followsTtl, hasConditions, type PostponeRule } from './postpone-rule.ts';
 import { postponedAt, ruleById } from './postponed-messages.ts';
 import { RuleChanges } from './rule-changes.ts';
 import { RuleSweep, type SweepPurpose } from './rule-sweep.ts';
-import type { Stager } from './stager.ts';
+import type { Stager } from './postponed-message-stager.ts';
 
 /** The delay before trying again to end a rule whose time is over. */
 const againMs = 1_000;
@@ -72,11 +72,11 @@ class RunningRule {
  *    test the messages that it reads. Delivery tests each message that it is about to lease, and so
  *    no match gets through. A sweep runs ahead in large batches, so that the counts are true and
  *    delivery seldom meets a match. Neither stores its position: a new leader sweeps again.
- * 2. Staging (`stager.ts`). A postponed message is a scheduled one with a flag, and only an entry
+ * 2. Staging (`postponed-message-stager.ts`). A postponed message is a scheduled one with a flag, and only an entry
  *    can bring it back. No receive should wait for that, so the next few hundred are staged.
  * 3. The gate (`postpone/admission-gate.ts`) lets a staged message through if the conditions are met.
  *
- * A match also has a due time, so that it does not expire (`overdue-matches.ts`). A timed rule
+ * A match also has a due time, so that it does not expire (`overdue-messages.ts`). A timed rule
  * needs only that time, and so does a rule from below feature level 9 (`due-times.ts`).
  *
  * Only a group's newest rule tests messages. Each postponed message carries the id of its rule, and

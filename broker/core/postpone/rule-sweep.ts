@@ -1,5 +1,5 @@
 import { BacklogReader } from '../dispatch/backlog-reader.ts';
-import type { DeliveryCandidate } from '../dispatch/offset-window.ts';
+import type { DeliveryCandidate } from '../dispatch/next-offsets-buffer.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { OffsetIndex } from '../groups/offset-index.ts';
 import { postponedFrom } from './postponed-messages.ts';

@@ -6,7 +6,7 @@ import {
 } from '../../../proto/options.ts';
 import { assert } from '../assert.ts';
 import { type DefinitionIdentity, identityOf } from '../groups/group-definition.ts';
-import { type HistoryLimits, RetentionSampler } from '../log/history-sampler.ts';
+import { type HistoryLimits, RetentionSampler } from '../log/retention-sampler.ts';
 import { UnorderedTimeRanges } from './unordered-time-ranges.ts';
 
 export interface TopicDefinition

@@ -10,7 +10,7 @@ import Fastify, {
 import { identityHeader, identityText } from '../../../proto/http/broker-identity.ts';
 import { limits } from '../../../proto/limits.ts';
 import type { ListenerContext } from '../listener.ts';
-import { datedResponses } from '../server-setup.ts';
+import { datedResponses } from '../address-and-tls-setup.ts';
 import { acceptPackedBatches } from './bodies/packed-batch.ts';
 import {
   buildExactValidator,
@@ -34,7 +34,7 @@ import {
   measureRequests,
   type RouteContext,
   requestIdOf,
-} from './request-handling.ts';
+} from './request-middleware.ts';
 import { chartRoutes } from './routes/charts.ts';
 import { clusterRoutes } from './routes/cluster.ts';
 import { definitionRoutes } from './routes/definitions.ts';

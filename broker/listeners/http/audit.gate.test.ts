@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { withBrokerEdge } from '../../test/rig/with-broker-edge.ts';
 import { auditedFields, fieldForms } from '../audited-fields.ts';
 import { attributeNames } from '../sqs/queue-attributes.ts';
-import { isAudited } from './request-handling.ts';
+import { isAudited } from './request-middleware.ts';
 
 test('the log says who changed what, refused or not, and leaves out messages, passwords and strangers', () =>
   withBrokerEdge(async ({ as, call, audited }) => {

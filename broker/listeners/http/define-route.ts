@@ -10,7 +10,7 @@ import { type ErrorCode, errorCatalogue } from '../../../proto/error-catalogue.t
 import { exactObject, QueueName, TopicName } from '../../../proto/http/common-schemas.ts';
 import type { Identity } from '../../auth/auth.ts';
 import { apiExamples } from './openapi/api-examples.ts';
-import type { RestRoute, RouteContext } from './request-handling.ts';
+import type { RestRoute, RouteContext } from './request-middleware.ts';
 
 /**
  * Replaces a schema that has an `$id` by a reference, so that the OpenAPI document contains it

@@ -7,7 +7,7 @@ import {
   serverUrlOf,
   toListenAddress,
   toListenError,
-} from '../server-setup.ts';
+} from '../address-and-tls-setup.ts';
 import { buildApp } from './app.ts';
 
 /** Serves the application that `build` returns, with TLS if `files` are given. */

@@ -5,7 +5,7 @@ import { userPaths } from '../../../proto/http/paths.ts';
 import type { Identity } from '../../auth/auth.ts';
 import type { CallOrigin, CallTarget } from '../../router/diagnosis/refused-program-tracker.ts';
 import type { ListenerContext } from '../listener.ts';
-import { bearerToken } from './request-handling.ts';
+import { bearerToken } from './request-middleware.ts';
 
 type Services = Pick<ListenerContext, 'router' | 'auth'>;
 

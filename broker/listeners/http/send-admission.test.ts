@@ -3,7 +3,7 @@ import type { Socket } from 'node:net';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { packedBatchType } from '../../../proto/calls/packed-batch.ts';
-import { AdaptiveTimeoutConnectors } from '../../../tui/client/connections/connectors.ts';
+import { AdaptiveTimeoutConnectors } from '../../../tui/client/connections/adaptive-timeout-connectors.ts';
 import { upgradeToWebSocket } from '../../../tui/client/connections/websocket-upgrade.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { AdmissionQueues } from '../../runtime/admission-queue.ts';

@@ -10,7 +10,7 @@ import {
   requireTls,
   toListenAddress,
   toListenError,
-} from '../server-setup.ts';
+} from '../address-and-tls-setup.ts';
 
 /** How long a closed page still responds on its open connections. */
 const lastResponsesMs = 1_000;

@@ -7,7 +7,7 @@ import type { SessionEndReason } from '../../router/mqtt/client-session.ts';
 import type { ConnectionFacts } from '../../router/mqtt/client-types.ts';
 import { systemAfter, withinTime } from '../../runtime/time/clock.ts';
 import { AckStallDetector } from './ack-stall-detector.ts';
-import { bridgeStateName } from './bridge-states.ts';
+import { bridgeStateName } from './bridge-connection-states.ts';
 import type { ClientState } from './client-state.ts';
 import { ClientStats } from './client-stats.ts';
 import type { ConnectionHandler, MqttConnection } from './connection.ts';
@@ -31,7 +31,7 @@ import {
   type UnsubscribePacket,
 } from './packets/packet.ts';
 import type { PacketReader } from './packets/packet-reader.ts';
-import { toStored } from './publication.ts';
+import { toStored } from './message-conversion.ts';
 import { ClientSubscriptions } from './subscriptions.ts';
 
 /** The node-wide services that a client uses. */

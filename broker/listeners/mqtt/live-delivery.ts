@@ -3,10 +3,14 @@ import { firstLevel } from '../../../proto/shared/text/topics/mqtt-names.ts';
 import { FilterTrie } from '../../core/routing/filter-trie.ts';
 import { anyLevels, oneLevel } from '../../core/routing/topic-filter.ts';
 import type { LiveMessage, LiveReader } from '../../router/mqtt/mqtt-topics.ts';
-import { BridgeConnectionStates } from './bridge-states.ts';
+import { BridgeConnectionStates } from './bridge-connection-states.ts';
 import type { MqttContext } from './mqtt-context.ts';
-import { Publication } from './publication.ts';
-import { type FilterSubscription, type LiveSubscriber, mergeFilterOptions } from './subscriber.ts';
+import { Publication } from './message-conversion.ts';
+import {
+  type FilterSubscription,
+  type LiveSubscriber,
+  mergeFilterOptions,
+} from './live-subscriber.ts';
 
 /**
  * Splits a name or filter for the trie. The trie gives `*` and a leading `$` a meaning that MQTT

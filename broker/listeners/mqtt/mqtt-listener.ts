@@ -15,7 +15,7 @@ import {
   serverUrlOf,
   toListenAddress,
   toListenError,
-} from '../server-setup.ts';
+} from '../address-and-tls-setup.ts';
 import type { MqttTransport, RemoteEnd } from './connection.ts';
 import { certifiedUserOf } from './log-in.ts';
 import { mqttLimits } from './mqtt-limits.ts';

@@ -2,7 +2,7 @@ import type { Duplex } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type ClientSymptom, takeoversMin } from '../../../proto/shared/diagnosis/client-causes.ts';
 import { formatAge } from '../../../proto/shared/diagnosis/format-text.ts';
-import { KeyedRateLimiter, networkOf } from '../../auth/throttle.ts';
+import { KeyedRateLimiter, networkOf } from '../../auth/keyed-rate-limiter.ts';
 import type { ConnectionFacts, LocalConnections } from '../../router/mqtt/client-types.ts';
 import { systemAfter, withinTime } from '../../runtime/time/clock.ts';
 import { type ClientHost, ConnectedClient } from './client.ts';

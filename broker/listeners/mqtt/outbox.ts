@@ -6,7 +6,7 @@ import type { MqttContext } from './mqtt-context.ts';
 import { heapBytes, mqttLimits } from './mqtt-limits.ts';
 import { encodeAck } from './packets/encode.ts';
 import { type AckPacket, protocolError, reasonCodes } from './packets/packet.ts';
-import type { Publication, ReceiverFields } from './publication.ts';
+import type { Publication, ReceiverFields } from './message-conversion.ts';
 
 /**
  * A client's response to a message. `refused` is a PUBREC with a failure code, which ends the

@@ -9,8 +9,8 @@ import { toMqttError } from './mqtt-context.ts';
 import type { MessageSupplier } from './outbox.ts';
 import { budgetWaitText, memoryOf } from './outgoing-memory.ts';
 import type { Qos } from './packets/packet.ts';
-import { Publication } from './publication.ts';
-import { type FilterOptions, receiverFieldsOf } from './subscriber.ts';
+import { Publication } from './message-conversion.ts';
+import { type FilterOptions, receiverFieldsOf } from './live-subscriber.ts';
 
 /** The time after which other members get the messages of a member whose node died. */
 const leaseMs = 15_000;

@@ -17,8 +17,8 @@ import {
   type SubscribePacket,
   type UnsubscribePacket,
 } from './packets/packet.ts';
-import { Publication } from './publication.ts';
-import { PersistentSessionSender } from './session-pump.ts';
+import { Publication } from './message-conversion.ts';
+import { PersistentSessionSender } from './persistent-session-sender.ts';
 import { SharedConsumer } from './shared-consumer.ts';
 import {
   type FilterOptions,
@@ -26,7 +26,7 @@ import {
   isSystemTopic,
   LiveSubscriber,
   receiverFieldsOf,
-} from './subscriber.ts';
+} from './live-subscriber.ts';
 import { forEachTimeSliced } from './time-sliced-loop.ts';
 
 /** A filter in force, and the object that delivers its messages. */

@@ -1,4 +1,4 @@
-import type { History } from '../../../proto/http/history.ts';
+import type { History } from '../../../proto/http/chart-history.ts';
 import { type ChartMeasure, chartSpans } from '../../../proto/shared/diagnosis/chart-spans.ts';
 import { mergeErrors } from '../../../proto/shared/diagnosis/error-pattern.ts';
 import { errorPhrase } from '../../../proto/shared/diagnosis/format-text.ts';
@@ -6,7 +6,7 @@ import { sumOf } from '../../../proto/shared/sum.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { type Actor, may } from '../../core/catalog/access/authorize.ts';
 import { isAllowed, isVisibleTo } from '../../core/catalog/access/resource-access.ts';
-import { timesByStep } from '../../runtime/charts/chart-times.ts';
+import { timesByStep } from '../../runtime/charts/wait-and-run-times.ts';
 import {
   type ChartPart,
   chartPart,
@@ -19,7 +19,7 @@ import type { CatalogService, RecordOf, ResourceKind } from '../catalog-service.
 import type { EventsView } from '../events/gather-events.ts';
 import { LeaderSurvey } from '../lists/leader-survey.ts';
 import type { OverviewCalls } from '../lists/list-types.ts';
-import { hiddenFrom } from '../lists/statistics.ts';
+import { hiddenFrom } from '../lists/read-statistics.ts';
 
 export type ReadEvents = (actor: Actor, cursor: string | undefined) => Promise<EventsView>;
 type Marker = Omit<History['marks'][number], 'at'> & { readonly at: number };

@@ -8,7 +8,7 @@ import type {
 import type { ReplicaCatchUp } from '../../../proto/shared/replica-catch-up.ts';
 import type { DiskFacts, StorageStats } from '../../../storage-adapters/storage-adapter.ts';
 import { missingNodes } from '../../core/cluster/controller/expected-nodes.ts';
-import { writableBytes } from '../../core/cluster/replica/writable-space.ts';
+import { writableBytes } from '../../core/cluster/replica/partition-disk-space.ts';
 import type {
   ClusterDescription,
   LedPartition,

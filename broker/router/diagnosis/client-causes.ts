@@ -16,7 +16,7 @@ import { topicOfName } from '../../../proto/shared/text/topics/mqtt-names.ts';
 import { type Actor, may } from '../../core/catalog/access/authorize.ts';
 import { isAllowed, storedActor } from '../../core/catalog/access/resource-access.ts';
 import type { CatalogState } from '../../core/catalog/catalog-state.ts';
-import type { CauseSubject } from './cause-list.ts';
+import type { CauseSubject } from './cause-collector.ts';
 import type { JudgedGroup } from './explain-group.ts';
 
 /** Makes one cause of all clients with one problem. In many fleets, each device has its own user. */

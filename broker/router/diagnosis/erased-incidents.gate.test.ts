@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { openStorage } from '../../../storage-adapters/open-storage.ts';
-import { backUpStore } from '../../admin/backups.ts';
+import { backUpStore } from '../../admin/back-up-store.ts';
 import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
 import { withTemporaryDirectory } from '../../test/rig/temporary-directory.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';

@@ -22,8 +22,8 @@ import { causeText } from '../../core/diagnosis/finding-text.ts';
 import {
   rewordStoredCulprits,
   rewordStoredFinding,
-} from '../../core/diagnosis/incidents/recalled-findings.ts';
-import { storedBaselineStats } from '../../core/diagnosis/incidents/recalled-stats.ts';
+} from '../../core/diagnosis/incidents/reword-stored-findings.ts';
+import { storedBaselineStats } from '../../core/diagnosis/incidents/stored-baseline-stats.ts';
 import {
   findingsIn,
   knowsLessOfCause,

@@ -21,7 +21,7 @@ import {
   publicCauseText,
   standsAlone,
 } from '../../core/diagnosis/incidents/incident-view.ts';
-import { openIncidentsIn } from '../../core/diagnosis/incidents/recalled-stats.ts';
+import { openIncidentsIn } from '../../core/diagnosis/incidents/stored-baseline-stats.ts';
 import { type Findings, findingsIn } from '../../core/diagnosis/incidents/stored-findings.ts';
 import { apparentStart, gapMsMax } from '../../core/diagnosis/incidents/symptom-starts.ts';
 import type { StoredIncident } from '../../core/groups/incident-records.ts';

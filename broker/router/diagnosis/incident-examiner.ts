@@ -22,7 +22,7 @@
 // 2. An inspection compares the messages of one incident. It keeps each culprit that it cannot see
 //    any more (`stored-findings.ts`).
 // 3. The records are part of the partition's state (`incident-records.ts`), so replicas and
-//    checkpoints have them. A new leader continues each lasting incident, and `recalled-stats.ts`
+//    checkpoints have them. A new leader continues each lasting incident, and `stored-baseline-stats.ts`
 //    gives it the stats that it never saw. `explain-group.ts` responds from the records.
 //
 // No write is repeated. After a refusal or an error, the next survey or inspection finds the same
@@ -66,12 +66,12 @@ import type { QueueStats } from '../../runtime/stats/queue-stats.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import { LeaderSurvey } from '../lists/leader-survey.ts';
 import { askGroups, reasonsOf } from '../lists/resource-views.ts';
-import { ExaminerErrorLog } from './examiner-failures.ts';
+import { ExaminerErrorLog } from './examiner-error-log.ts';
 import { explainFailures } from './explain-failures.ts';
 import { askForErrors, compareWaitsOf, type JudgedGroup } from './explain-group.ts';
 import { retentionOf } from './list-incidents.ts';
 import { examinerActor, ledRunners, runnerOf, surveyGroups } from './survey-groups.ts';
-import { unhealthyGroupMetrics } from './trouble-metrics.ts';
+import { unhealthyGroupMetrics } from './unhealthy-group-metrics.ts';
 
 /** A task is given up after this time, so that one slow leader does not stop all others. */
 const taskMsMax = 120_000;

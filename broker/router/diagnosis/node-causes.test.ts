@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { causesToBlame } from '../../../proto/shared/diagnosis/cluster/node-causes.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
-import { subjectOfReason } from './cause-subjects.ts';
+import { subjectOfReason } from './cause-headings.ts';
 import { nodeCauses } from './node-causes.ts';
 
 type NodeChanges = Record<string, Partial<ClusterView['nodes'][number]>>;

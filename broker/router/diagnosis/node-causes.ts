@@ -5,7 +5,7 @@ import {
   nodeRows,
 } from '../../../proto/shared/diagnosis/cluster/node-causes.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
-import type { CauseSubject } from './cause-list.ts';
+import type { CauseSubject } from './cause-collector.ts';
 
 export interface NodeCause extends FoundCause {
   readonly subject: CauseSubject;

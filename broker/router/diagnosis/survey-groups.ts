@@ -9,7 +9,7 @@ import {
   needsChanges,
   troubleAfter,
 } from '../../core/diagnosis/incidents/open-incidents.ts';
-import { openIncidentsIn } from '../../core/diagnosis/incidents/recalled-stats.ts';
+import { openIncidentsIn } from '../../core/diagnosis/incidents/stored-baseline-stats.ts';
 import { healthReadsMax } from '../../runtime/diagnosis/oldest-messages.ts';
 import { TroubleTracker } from '../../runtime/diagnosis/trouble-tracker.ts';
 import type { QueueRunner } from '../../runtime/partition/partition-runner.ts';

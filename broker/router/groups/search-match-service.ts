@@ -26,7 +26,7 @@ import type { GroupView } from '../lists/view-types.ts';
 import { checkState } from '../messages/check-search.ts';
 import { pageOfGroup } from '../messages/read-messages.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
-import { postponeRuleOf } from './postpone-rule.ts';
+import { postponeRuleOf } from './divide-postpone-rule.ts';
 
 /** A call that undoes a postponement responds after about this time, also if messages are left. */
 const retryForMs = 1_000;

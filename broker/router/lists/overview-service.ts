@@ -2,7 +2,7 @@ import { type AccessAction, type AccessRule, accessTable } from '../../../proto/
 import type { BrokerIncidentsQuery } from '../../../proto/http/incidents.ts';
 import type { PartitionContentsQuery } from '../../../proto/http/partition-contents.ts';
 import type { PermissionsQuery, Rights } from '../../../proto/http/users.ts';
-import type { WhyQuery } from '../../../proto/http/why.ts';
+import type { WhyQuery } from '../../../proto/http/group-diagnosis.ts';
 import type { Reason } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';

@@ -1,5 +1,5 @@
 import { nameMatcher } from '../../../proto/shared/text/search/name-matcher.ts';
-import type { NamedRecords } from '../../core/catalog/named-records.ts';
+import type { NamedRecords } from '../../core/catalog/record-collections.ts';
 import { formatCursor, parseCursor } from './cursor.ts';
 import type { ListNames, ListPage, ListPart } from './list-types.ts';
 

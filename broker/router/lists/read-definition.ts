@@ -3,7 +3,7 @@ import type { GroupRecord, TopicRecord } from '../../core/catalog/catalog-record
 import { withinTime } from '../../runtime/time/clock.ts';
 import type { CatalogService, ResourceKind } from '../catalog-service.ts';
 import { definitionSeenBy } from '../groups/webhook-options.ts';
-import { ignoreRefusal } from '../topics/retry.ts';
+import { ignoreRefusal } from '../topics/retry-temporary-errors.ts';
 import { fromGroupOptions } from './resource-views.ts';
 import type { DefinitionView } from './view-types.ts';
 

@@ -22,7 +22,7 @@ import type { CatalogService, RecordOf, ResourceKind } from '../catalog-service.
 import { definitionSeenBy } from '../groups/webhook-options.ts';
 import { type PartitionPort, plainActor } from '../partition-ports.ts';
 import { formatCursor, parseCursor } from './cursor.ts';
-import { hiddenRecords, withHiddenSubscriptions } from './hidden-records.ts';
+import { hiddenRecords, withHiddenSubscriptions } from './hidden-resource-counts.ts';
 import { LeaderSurvey } from './leader-survey.ts';
 import type { ListPage, ListRequest } from './list-types.ts';
 import { mergeSortedPage, type SortedSource } from './merge-sorted-page.ts';

@@ -15,7 +15,7 @@ import {
   payerOf,
   type TopicRecord,
 } from '../../core/catalog/catalog-record.ts';
-import { changesWithStoredStats } from '../../core/diagnosis/incidents/recalled-stats.ts';
+import { changesWithStoredStats } from '../../core/diagnosis/incidents/stored-baseline-stats.ts';
 import { detectChanges, type PartitionWork } from '../../core/diagnosis/trends/detect-changes.ts';
 import { ackPercentiles } from '../../core/dispatch/ack-latency.ts';
 import type { GroupOptions as LoggedOptions } from '../../core/groups/group-options.ts';

@@ -5,12 +5,12 @@ import { Entry, type IMessage } from '../../../proto/log/log-messages.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
-import { jobOwnerOf } from '../../core/dedup/unique-ids.ts';
+import { jobOwnerOf } from '../../core/dedup/unique-job-ids.ts';
 import { formatMessageId, parseMessageId } from '../../core/routing/message-id.ts';
 import { requireJournalCapacity } from '../../runtime/store/journal.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
-import { isSameAccount } from './message-ownership.ts';
+import { isSameAccount } from './sender-checks.ts';
 import type { MessageToSend } from './message-types.ts';
 import { producerOf, toEntry } from './send-messages.ts';
 

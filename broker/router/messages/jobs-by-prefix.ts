@@ -11,11 +11,11 @@ import { type Actor, may } from '../../core/catalog/access/authorize.ts';
 import { authorized } from '../../core/catalog/access/resource-access.ts';
 import type { QueueRecord } from '../../core/catalog/catalog-record.ts';
 import { notUnique } from '../../core/partition/operations/cancel-jobs.ts';
-import type { PrefixedJob, PrefixedJobs } from '../../runtime/queries/prefix-query.ts';
+import type { PrefixedJob, PrefixedJobs } from '../../runtime/queries/prefixed-jobs-query.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import { checkFields } from '../input-checks.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
-import { ownJobsFrom } from './message-ownership.ts';
+import { ownJobsFrom } from './sender-checks.ts';
 import { mayReadEnd } from './read-results.ts';
 
 const examplesMax = 3;

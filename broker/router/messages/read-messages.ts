@@ -9,8 +9,8 @@ import { may } from '../../core/catalog/access/authorize.ts';
 import { narrowedFilter } from '../../core/catalog/access/reader-permissions.ts';
 import { isAllowed, isVisibleTo } from '../../core/catalog/access/resource-access.ts';
 import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
-import { jobOwnerOf } from '../../core/dedup/unique-ids.ts';
-import type { ReadRow } from '../../core/dispatch/message-rows.ts';
+import { jobOwnerOf } from '../../core/dedup/unique-job-ids.ts';
+import type { ReadRow } from '../../core/dispatch/decode-picked-messages.ts';
 import { isMoveKey } from '../../core/groups/dead-letter-moves.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import { parseFilter, withoutPrivatePrefix } from '../../core/routing/topic-filter.ts';
@@ -27,7 +27,7 @@ import { formatCursor, parseCursor } from '../lists/cursor.ts';
 import type { SearchedPage } from '../lists/list-types.ts';
 import type { PartitionPort } from '../partition-ports.ts';
 import type { ReadTopic, TopicMessage } from '../topics/topic-types.ts';
-import { isSentBy } from './message-ownership.ts';
+import { isSentBy } from './sender-checks.ts';
 import type {
   BrowsedMessage,
   BrowseMessages,

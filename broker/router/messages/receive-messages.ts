@@ -1,7 +1,7 @@
 import { limits } from '../../../proto/limits.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { LeaseGrant } from '../../core/dispatch/leases/lease.ts';
-import { memoryFor } from '../../core/dispatch/receive-memory.ts';
+import { memoryFor } from '../../core/dispatch/receive-memory-allocator.ts';
 import type { InputOf } from '../../core/partition/partition-input.ts';
 import type { Reservation } from '../../runtime/blocking-budget.ts';
 import type { RequestInputs } from '../../runtime/partition/partition-runner.ts';

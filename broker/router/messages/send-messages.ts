@@ -19,7 +19,7 @@ import { isAddress, topicRefusal, withPrivatePrefix } from '../../core/routing/t
 import { requireJournalCapacity } from '../../runtime/store/journal.ts';
 import { type CatalogService, isUnknownName } from '../catalog-service.ts';
 import type { PartitionPort } from '../partition-ports.ts';
-import { limitReplacing } from './message-ownership.ts';
+import { limitReplacing } from './sender-checks.ts';
 import type { MessageToSend, SendIdentity, SendRefusal, SendResult } from './message-types.ts';
 
 /**

@@ -12,19 +12,23 @@ import { BrokerError } from '../../core/broker-error.ts';
 import { type Actor, may, requireAllowed } from '../../core/catalog/access/authorize.ts';
 import { isAllowed } from '../../core/catalog/access/resource-access.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
-import { NamedRecords } from '../../core/catalog/named-records.ts';
+import { NamedRecords } from '../../core/catalog/record-collections.ts';
 import { RateMeter } from '../../core/dispatch/rate-meter.ts';
-import { clientName, type MqttSessionRecord, splitName } from '../../core/mqtt/client-record.ts';
+import {
+  clientName,
+  type MqttSessionRecord,
+  splitName,
+} from '../../core/mqtt/mqtt-session-record.ts';
 import type { ClientsQuery } from '../../runtime/membership/peer-network.ts';
 import type { TrafficSpan } from '../../runtime/queries/partition-query.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import { subjectOfClients } from '../diagnosis/client-causes.ts';
 import type { RefusedProgramTracker } from '../diagnosis/refused-program-tracker.ts';
-import { mayCountReceivers } from '../lists/hidden-records.ts';
+import { mayCountReceivers } from '../lists/hidden-resource-counts.ts';
 import type { StatsView } from '../lists/list-types.ts';
 import { pageByName, wordSearch } from '../lists/page-by-name.ts';
-import type { ClientSessionRegistry } from './client-sessions.ts';
+import type { ClientSessionRegistry } from './client-session-registry.ts';
 import type {
   ClientCalls,
   ClientPage,

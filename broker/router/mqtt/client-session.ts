@@ -1,18 +1,18 @@
 import { isDeepStrictEqual } from 'node:util';
 import { limits } from '../../../proto/limits.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { sessionFilterBytes } from '../../core/memory/catalog-bytes.ts';
+import { sessionFilterBytes } from '../../core/memory/catalog-heap-estimate.ts';
 import type { BudgetReservation } from '../../core/memory/memory-budget.ts';
 import {
   changedFilters,
   filterOf,
   type MqttSessionRecord,
   type SessionFilter,
-} from '../../core/mqtt/client-record.ts';
+} from '../../core/mqtt/mqtt-session-record.ts';
 import { type After, withinTime } from '../../runtime/time/clock.ts';
-import { ignoreRefusal, retryWhileTemporary } from '../topics/retry.ts';
+import { ignoreRefusal, retryWhileTemporary } from '../topics/retry-temporary-errors.ts';
 import { type ConnectionRecorder, sessionLimitError } from './connection-recorder.ts';
-import type { PartitionInboxClient } from './inbox-port.ts';
+import type { PartitionInboxClient } from './partition-inbox-client.ts';
 import { SessionInbox } from './session-inbox.ts';
 
 export type { SessionFilter };

@@ -3,12 +3,12 @@ import { Entry, type IEntry } from '../../../proto/log/log-messages.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { storedActor } from '../../core/catalog/access/resource-access.ts';
 import type { CatalogState } from '../../core/catalog/catalog-state.ts';
-import { sessionBytes } from '../../core/memory/catalog-bytes.ts';
+import { sessionBytes } from '../../core/memory/catalog-heap-estimate.ts';
 import {
   clientName,
   type MqttSessionRecord,
   mqttSessionRecordOf,
-} from '../../core/mqtt/client-record.ts';
+} from '../../core/mqtt/mqtt-session-record.ts';
 import { BatchedTask } from '../../runtime/batched-task.ts';
 import type { NodeRuntime } from '../../runtime/node-runtime.ts';
 import type { MqttTopics } from './mqtt-topics.ts';

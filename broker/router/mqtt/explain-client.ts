@@ -14,7 +14,7 @@ import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
 import { type CatalogService, RoutingTarget } from '../catalog-service.ts';
 import { groupViews } from '../lists/resource-views.ts';
 import { readTopic } from '../messages/read-messages.ts';
-import { ignoreRefusal } from '../topics/retry.ts';
+import { ignoreRefusal } from '../topics/retry-temporary-errors.ts';
 import type { ClientView } from './client-types.ts';
 import { brokerSubscriptionFor, joinedSubscription } from './share-members.ts';
 

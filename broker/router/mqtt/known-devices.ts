@@ -1,5 +1,5 @@
 import type { CatalogState } from '../../core/catalog/catalog-state.ts';
-import { clientName } from '../../core/mqtt/client-record.ts';
+import { clientName } from '../../core/mqtt/mqtt-session-record.ts';
 
 /** The most devices, and the most credentials, that a node remembers. */
 export const rememberedMax = 20_000;

@@ -36,8 +36,12 @@ import type { SendRefusal, SendResult } from '../messages/message-types.ts';
 import { refusal } from '../messages/send-messages.ts';
 import type { AutomaticTopics, TopicPurpose } from '../topics/automatic-topics.ts';
 import { type LiveListener, LiveReader } from '../topics/live-reader.ts';
-import { MqttPublishBatcher, type PublishOrigin } from '../topics/publish-queue.ts';
-import { asBrokerError, isTemporary, retryWhileTemporary } from '../topics/retry.ts';
+import { MqttPublishBatcher, type PublishOrigin } from '../topics/mqtt-publish-batcher.ts';
+import {
+  asBrokerError,
+  isTemporary,
+  retryWhileTemporary,
+} from '../topics/retry-temporary-errors.ts';
 
 export type { LiveMessage, LiveReader, Positions } from '../topics/live-reader.ts';
 

@@ -3,7 +3,7 @@ import { sumOf } from '../../../proto/shared/sum.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { ChangedInbox, InboxChange } from '../../core/partition/partition-input.ts';
 import { BatchedTask } from '../../runtime/batched-task.ts';
-import type { InboxPage, PartitionInboxClient } from './inbox-port.ts';
+import type { InboxPage, PartitionInboxClient } from './partition-inbox-client.ts';
 
 /** Steps of the QoS 1 and 2 handshakes that a connection records. */
 export type InboxSteps = Partial<

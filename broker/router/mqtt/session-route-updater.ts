@@ -1,6 +1,6 @@
 import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { storedActor } from '../../core/catalog/access/resource-access.ts';
-import { filterOf, type MqttSessionRecord } from '../../core/mqtt/client-record.ts';
+import { filterOf, type MqttSessionRecord } from '../../core/mqtt/mqtt-session-record.ts';
 import type { ConnectionRecorder } from './connection-recorder.ts';
 import type { MqttTopics } from './mqtt-topics.ts';
 

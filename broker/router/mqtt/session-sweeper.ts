@@ -1,5 +1,9 @@
-import { hasExpired, type MqttSessionRecord, owesWill } from '../../core/mqtt/client-record.ts';
-import { ignoreRefusal } from '../topics/retry.ts';
+import {
+  hasExpired,
+  type MqttSessionRecord,
+  owesWill,
+} from '../../core/mqtt/mqtt-session-record.ts';
+import { ignoreRefusal } from '../topics/retry-temporary-errors.ts';
 import type { ConnectionRecorder, DisconnectOptions } from './connection-recorder.ts';
 
 const sweepMs = 500;

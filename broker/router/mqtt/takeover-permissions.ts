@@ -1,6 +1,6 @@
 // Decides whether a token may take over an MQTT session of its user.
 import { parseShare } from '../../../proto/shared/text/topics/mqtt-names.ts';
-import { patternCovers, patternLevels } from '../../core/catalog/access/address-grants.ts';
+import { patternCovers, patternLevels } from '../../core/catalog/access/address-patterns.ts';
 import { type Actor, hasPermission, may } from '../../core/catalog/access/authorize.ts';
 import { toMqttFilter } from '../../core/catalog/access/reader-permissions.ts';
 import type { CatalogState } from '../../core/catalog/catalog-state.ts';

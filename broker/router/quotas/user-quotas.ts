@@ -14,11 +14,11 @@ import { withinTime } from '../../runtime/time/clock.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import { LeaderSurvey } from '../lists/leader-survey.ts';
 import type { MqttClientService } from '../mqtt/client-service.ts';
-import type { ShareGroupLifecycle } from '../mqtt/share-groups.ts';
+import type { ShareGroupLifecycle } from '../mqtt/share-group-lifecycle.ts';
 import { membersInSessions, type ShareMembers } from '../mqtt/share-members.ts';
 import type { PartitionPort } from '../partition-ports.ts';
-import { ignoreRefusal } from '../topics/retry.ts';
-import { quotaFillerOf, type StoredBytesUse } from './full-quotas.ts';
+import { ignoreRefusal } from '../topics/retry-temporary-errors.ts';
+import { quotaFillerOf, type StoredBytesUse } from './full-quota-tracker.ts';
 
 /** The interval between two counts of the stored bytes. */
 const countIntervalMs = 500;

@@ -30,7 +30,7 @@ import { pageByName, wordSearch } from '../lists/page-by-name.ts';
 import type { Receipt } from '../messages/message-types.ts';
 import { resultOf } from '../messages/send-messages.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
-import { ignoreRefusal } from '../topics/retry.ts';
+import { ignoreRefusal } from '../topics/retry-temporary-errors.ts';
 import { changedSchedule, messageOf } from './schedule-definition.ts';
 import type * as api from './schedule-types.ts';
 

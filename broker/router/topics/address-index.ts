@@ -1,7 +1,7 @@
 import { limits } from '../../../proto/limits.ts';
 import { payerOf, type TopicRecord } from '../../core/catalog/catalog-record.ts';
 import type { BudgetReservation } from '../../core/memory/memory-budget.ts';
-import type { Sighting, TopicSpan } from '../../runtime/topics/address-queries.ts';
+import type { Sighting, TopicSpan } from '../../runtime/topics/address-tree-queries.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import type { PartitionPort } from '../partition-ports.ts';
 

@@ -9,8 +9,8 @@ import {
 } from '../../../proto/shared/text/topics/mqtt-names.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import type { ReadablePart } from '../../core/catalog/access/reader-permissions.ts';
-import { isRecoveryBetween } from '../../core/cluster/recovery/timeline.ts';
-import type { ReadRow } from '../../core/dispatch/message-rows.ts';
+import { isRecoveryBetween } from '../../core/cluster/recovery/cluster-timeline.ts';
+import type { ReadRow } from '../../core/dispatch/decode-picked-messages.ts';
 import { canonicalFiltersOf } from '../../core/routing/topic-filter.ts';
 import type { NodeRuntime } from '../../runtime/node-runtime.ts';
 import type { QueryResults } from '../../runtime/queries/partition-query.ts';
@@ -19,7 +19,7 @@ import type { StoredMessage } from '../messages/message-types.ts';
 import { storedMessage } from '../messages/read-messages.ts';
 import type { PartitionPort } from '../partition-ports.ts';
 import { RetainedScan, wildcardTopics } from './read-retained.ts';
-import { backOff, retryWhileTemporary } from './retry.ts';
+import { backOff, retryWhileTemporary } from './retry-temporary-errors.ts';
 
 export interface LiveMessage extends StoredMessage {
   readonly partition: number;

@@ -11,7 +11,7 @@ import type { SubscriptionRecord, TopicRecord } from '../../core/catalog/catalog
 import type { CatalogState } from '../../core/catalog/catalog-state.ts';
 import { type CatalogService, isInternalUser } from '../catalog-service.ts';
 import { groupViews } from '../lists/resource-views.ts';
-import { ignoreRefusal } from './retry.ts';
+import { ignoreRefusal } from './retry-temporary-errors.ts';
 
 /** The most subscriptions that a preview names. */
 const namedMax = 5;

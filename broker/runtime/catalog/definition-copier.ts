@@ -2,7 +2,7 @@ import { BrokerError } from '../../core/broker-error.ts';
 import { definitionChanges } from '../../core/catalog/definition-changes.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 import type { QueueRunner } from '../partition/partition-runner.ts';
-import { unwrapCountReply } from '../reply-count.ts';
+import { unwrapCountReply } from '../unwrap-count-reply.ts';
 import type { Clock } from '../time/clock.ts';
 
 /**

@@ -12,13 +12,13 @@ import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import type { TrafficMeters } from '../../core/partition/diagnosis/traffic-stats.ts';
 import { isScheduled } from '../../core/postpone/postponed-messages.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
-import { endWaitersOf } from '../messages/message-ends.ts';
+import { endWaitersOf } from '../messages/await-message-ends.ts';
 import type { QuerySource } from '../queries/query-source.ts';
 import { deadCountOf, deadLetterSymptoms, loadDeadLetters } from './dead-letter-symptoms.ts';
 import { failureSymptoms, hasRecentFailures, loadErrors } from './failure-symptoms.ts';
 import { limitSymptoms, loadKeys } from './limit-symptoms.ts';
 import { healthReadsMax, isOldestMoved, loadOldest } from './oldest-messages.ts';
-import { postponedWaitSymptom } from './runnable-wait.ts';
+import { postponedWaitSymptom } from './postponed-wait-symptom.ts';
 import { loadWaits, timingSymptoms } from './waiting-times.ts';
 
 /**

@@ -4,7 +4,7 @@ import { spreadIndexes } from '../../core/diagnosis/failures/failure-sample.ts';
 import { traitsOf } from '../../core/diagnosis/traits/message-traits.ts';
 import type { SampledSend } from '../../core/diagnosis/waits/wait-sample.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
-import { belongsTo, historyFrom } from '../messages/history-offsets.ts';
+import { belongsTo, historyFrom } from '../messages/scan-group-history.ts';
 import type { QuerySource } from '../queries/query-source.ts';
 import { TimeSlicedReader } from '../queries/time-sliced-reader.ts';
 

@@ -7,7 +7,7 @@ import {
 import { withoutExactTerms } from '../../core/diagnosis/traits/message-traits.ts';
 import { failuresMin } from '../../core/diagnosis/traits/significance.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
-import { candidatesIn, historyFrom } from '../messages/history-offsets.ts';
+import { candidatesIn, historyFrom } from '../messages/scan-group-history.ts';
 import type { QueryOf } from '../queries/partition-query.ts';
 import { groupIn, type QuerySource } from '../queries/query-source.ts';
 import { TimeSlicedReader } from '../queries/time-sliced-reader.ts';

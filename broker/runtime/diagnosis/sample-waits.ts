@@ -15,7 +15,7 @@ import {
 } from '../../core/diagnosis/waits/wait-sample.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { readyCount } from '../../core/postpone/postponed-messages.ts';
-import { candidatesIn } from '../messages/history-offsets.ts';
+import { candidatesIn } from '../messages/scan-group-history.ts';
 import type { QueryOf } from '../queries/partition-query.ts';
 import { groupIn, type QuerySource } from '../queries/query-source.ts';
 import { offsetsFrom } from '../store/stored-offsets.ts';

@@ -17,7 +17,7 @@ import { readyCount, stagedCount } from '../../core/postpone/postponed-messages.
 import { waitingInOrder } from '../messages/find-offsets.ts';
 import { type QuerySource, readEntries } from '../queries/query-source.ts';
 import { cachedOldest, healthReadsMax } from './oldest-messages.ts';
-import { loadOldestRunnable } from './runnable-wait.ts';
+import { loadOldestRunnable } from './postponed-wait-symptom.ts';
 
 type Leader = NonNullable<QuerySource['leader']>;
 

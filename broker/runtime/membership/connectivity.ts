@@ -16,7 +16,7 @@ import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 import { type After, sleepOn } from '../time/clock.ts';
 import type { BaseNodeOptions } from './join-cluster.ts';
 import type { LeaderCache } from './leader-cache.ts';
-import type { SlowNodeMonitor } from './speed-monitor.ts';
+import type { SlowNodeMonitor } from './slow-node-monitor.ts';
 
 /** The shortest time between two requests to the coordinator for a proof of contact. */
 const askMs = 1_000;

@@ -10,7 +10,7 @@ import type {
   RegistrationOutcome,
 } from '../../coordinator/coordinator.ts';
 import type { ControllerSettings } from '../../core/cluster/controller/controller-view.ts';
-import type { Timeline } from '../../core/cluster/recovery/timeline.ts';
+import type { Timeline } from '../../core/cluster/recovery/cluster-timeline.ts';
 import type { PartitionRecord } from '../../core/cluster/replica/partition-record.ts';
 import type { ReplicaSettings } from '../../core/cluster/replica/replica-settings.ts';
 import type { StoreIdentity } from '../../core/cluster/replica/store-identity.ts';

@@ -1,5 +1,5 @@
 import type { Coordinator } from '../../coordinator/coordinator.ts';
-import { isRecoveryBetween } from '../../core/cluster/recovery/timeline.ts';
+import { isRecoveryBetween } from '../../core/cluster/recovery/cluster-timeline.ts';
 import type { VersionedRecord } from '../../core/cluster/replica/partition-record.ts';
 
 /**

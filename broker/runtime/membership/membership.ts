@@ -26,7 +26,7 @@ import {
   remainingMembers,
   type VersionedRecord,
 } from '../../core/cluster/replica/partition-record.ts';
-import { writableBytes } from '../../core/cluster/replica/writable-space.ts';
+import { writableBytes } from '../../core/cluster/replica/partition-disk-space.ts';
 import { CoalescedTask } from '../coalesced-task.ts';
 import type { ClusterState } from '../events/event-detector.ts';
 import type { EventLog } from '../events/event-log.ts';
@@ -35,7 +35,7 @@ import { ClusterAdmission, RecordsDistrusted } from '../recovery/cluster-admissi
 import { MemberStore } from '../recovery/member-store.ts';
 import type { DiskSpaceMonitor } from '../store/disk-space-monitor.ts';
 import { ignoreFullDisk } from '../store/journal.ts';
-import type { SyncLatencyMeter } from '../store/sync-timer.ts';
+import type { SyncLatencyMeter } from '../store/sync-latency-meter.ts';
 import { type After, withinTime } from '../time/clock.ts';
 import { ClusterClocks } from '../time/cluster-clocks.ts';
 import { Connectivity } from './connectivity.ts';
@@ -57,7 +57,7 @@ import type { PeerCall, PeerResponse } from './peer-network.ts';
 import { ReplicaOpener } from './replica-opener.ts';
 import { ReplicationFactor } from './replication-factor.ts';
 import { RetiredReplicas } from './retired-replicas.ts';
-import { SlowNodeMonitor } from './speed-monitor.ts';
+import { SlowNodeMonitor } from './slow-node-monitor.ts';
 import { prepareStandaloneStore } from './start-standalone.ts';
 
 export interface MembershipOptions extends BaseNodeOptions {

@@ -12,7 +12,7 @@ import type { RequestInputs } from '../partition/partition-runner.ts';
 import type { PartitionQuery, TrafficSpan } from '../queries/partition-query.ts';
 import type { SnapshotChunk } from '../store/snapshot.ts';
 import type { PeerClock } from '../time/compare-clocks.ts';
-import type { WatchRequest } from '../waiting/watch-calls.ts';
+import type { WatchRequest } from '../waiting/backlog-watch-protocol.ts';
 import type { PeerReply } from './peer-reply.ts';
 
 /**

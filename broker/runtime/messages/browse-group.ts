@@ -1,5 +1,5 @@
 import { shownDueTime } from '../../../proto/shared/postponement.ts';
-import type { ReadRow } from '../../core/dispatch/message-rows.ts';
+import type { ReadRow } from '../../core/dispatch/decode-picked-messages.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { isScheduled, isStaged, postponedAt } from '../../core/postpone/postponed-messages.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';

@@ -11,7 +11,7 @@ import {
   type RetentionOptions,
   soonMs,
   tighteningOf,
-} from '../../core/groups/retention-options.ts';
+} from '../../core/groups/retention-tightening.ts';
 import { followsTtl } from '../../core/postpone/postpone-rule.ts';
 import { readyCount, ruleById, scheduledCount } from '../../core/postpone/postponed-messages.ts';
 import type { QueryOf, QueryResults } from '../queries/partition-query.ts';

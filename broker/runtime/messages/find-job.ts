@@ -4,7 +4,7 @@ import type { QueryOf, QueryResults } from '../queries/partition-query.ts';
 import { groupIn, type QuerySource } from '../queries/query-source.ts';
 import { findOldDeadJob } from './find-old-dead-job.ts';
 import { HistoryIdSearch } from './history-id-search.ts';
-import { polledJobCacheOf } from './polled-jobs.ts';
+import { polledJobCacheOf } from './polled-job-cache.ts';
 
 /**
  * Finds the job of a queue that holds a dedup id. Without one, it finds the newest message with

@@ -1,14 +1,14 @@
 import { Entry, Outcome } from '../../../proto/log/log-messages.ts';
-import type { ReadRow } from '../../core/dispatch/message-rows.ts';
+import type { ReadRow } from '../../core/dispatch/decode-picked-messages.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { historyStartOf } from '../../core/log/history-start.ts';
 import type { FinishedRow, QueryOf, QueryResults } from '../queries/partition-query.ts';
 import { buildPage, groupIn, type QuerySource, readAtOnce } from '../queries/query-source.ts';
 import { type RowSearch, timeSlicedSearch } from '../queries/time-sliced-search.ts';
 import { readLast } from '../topics/topic-pages.ts';
-import { isOwnRow, lastCandidates } from './history-offsets.ts';
+import { isOwnRow, lastCandidates } from './scan-group-history.ts';
 import { endOfOutcome } from './message-end-search.ts';
-import { endSearchOf } from './message-ends.ts';
+import { endSearchOf } from './await-message-ends.ts';
 
 /**
  * Lists a page of the acked, expired and dropped messages of a group, newest first. The page begins

@@ -10,7 +10,7 @@ import { historyStartOf } from '../../core/log/history-start.ts';
 import { groupIn, type QuerySource } from '../queries/query-source.ts';
 import { readLast } from '../topics/topic-pages.ts';
 import type { SearchRange } from './find-offsets.ts';
-import { type LastCandidates, lastCandidates } from './history-offsets.ts';
+import { type LastCandidates, lastCandidates } from './scan-group-history.ts';
 
 /** The log entries in one block. */
 const blockEntries = 2_048;

@@ -1,10 +1,10 @@
 import { Entry, type IMessage } from '../../../proto/log/log-messages.ts';
 import { may } from '../../core/catalog/access/authorize.ts';
-import type { ReadRow } from '../../core/dispatch/message-rows.ts';
+import type { ReadRow } from '../../core/dispatch/decode-picked-messages.ts';
 import type { QueryOf } from '../queries/partition-query.ts';
 import type { QuerySource } from '../queries/query-source.ts';
 import { rowsBackwards } from '../topics/topic-pages.ts';
-import { isOwnRow } from './history-offsets.ts';
+import { isOwnRow } from './scan-group-history.ts';
 
 /** The most log entries, and bytes of them, that one partition examines for its latest messages. */
 const examinedMax = { rows: 2_000, bytes: 512 * 1024 };

@@ -1,7 +1,7 @@
 import { Entry, type IEntry, type IMessage, Outcome } from '../../../proto/log/log-messages.ts';
 import { shownDueTime } from '../../../proto/shared/postponement.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { ReadRow } from '../../core/dispatch/message-rows.ts';
+import type { ReadRow } from '../../core/dispatch/decode-picked-messages.ts';
 import { type DataPartitionState, messageSize } from '../../core/groups/data-partition-state.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { historyStartOf } from '../../core/log/history-start.ts';
@@ -22,9 +22,9 @@ import {
 import { readNonMessages } from '../queries/time-sliced-reader.ts';
 import { offsetsFrom } from '../store/stored-offsets.ts';
 import { keyPositionOf, postponedFields } from './browse-group.ts';
-import { endSearchOf } from './message-ends.ts';
+import { endSearchOf } from './await-message-ends.ts';
 import { droppedReasons, messageEventOf } from './message-event.ts';
-import { polledJobCacheOf } from './polled-jobs.ts';
+import { polledJobCacheOf } from './polled-job-cache.ts';
 
 /**
  * The state of a message in its queue or in each subscription. Rejects with `message_gone` or

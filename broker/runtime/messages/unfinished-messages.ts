@@ -1,5 +1,5 @@
 import { streamOfEntry } from '../../../proto/log/encode-entries.ts';
-import type { ReadRow } from '../../core/dispatch/message-rows.ts';
+import type { ReadRow } from '../../core/dispatch/decode-picked-messages.ts';
 import type { QueryOf, QueryResults } from '../queries/partition-query.ts';
 import { groupIn, type QuerySource, readAtOnce } from '../queries/query-source.ts';
 import { TimeSlicedReader } from '../queries/time-sliced-reader.ts';

@@ -1,5 +1,5 @@
 import { Entry } from '../../../proto/log/log-messages.ts';
-import type { ReadRow } from '../../core/dispatch/message-rows.ts';
+import type { ReadRow } from '../../core/dispatch/decode-picked-messages.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { historyStartOf } from '../../core/log/history-start.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';

@@ -1,4 +1,4 @@
-import type { ReadRow } from '../../core/dispatch/message-rows.ts';
+import type { ReadRow } from '../../core/dispatch/decode-picked-messages.ts';
 import type { InboxMessage } from '../../core/mqtt/inbox.ts';
 import type { QueryOf, QueryResults } from '../queries/partition-query.ts';
 import { type QuerySource, readAtOnce } from '../queries/query-source.ts';

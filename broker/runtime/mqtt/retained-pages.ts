@@ -1,5 +1,5 @@
 import { BrokerError } from '../../core/broker-error.ts';
-import type { ReadRow } from '../../core/dispatch/message-rows.ts';
+import type { ReadRow } from '../../core/dispatch/decode-picked-messages.ts';
 import type { RetainedIndex, RetainedMessage } from '../../core/mqtt/retained-index.ts';
 import { addressMatcher } from '../../core/routing/address-matcher.ts';
 import { anyLevels, formatLevels, oneLevel } from '../../core/routing/topic-filter.ts';

@@ -10,9 +10,9 @@ import type { PartitionRecord } from '../../core/cluster/replica/partition-recor
 import type { BaseNodeOptions } from '../membership/join-cluster.ts';
 import type { Membership } from '../membership/membership.ts';
 import type { DiskSpaceMonitor } from '../store/disk-space-monitor.ts';
-import type { SyncLatencyMeter } from '../store/sync-timer.ts';
+import type { SyncLatencyMeter } from '../store/sync-latency-meter.ts';
 import { restMs } from '../time/ticker.ts';
-import { runnableMs } from './runnable-time.ts';
+import { runnableMs } from './thread-runnable-time.ts';
 
 /**
  * The interval between the checks of a cluster node. A single node checks less often, so that it

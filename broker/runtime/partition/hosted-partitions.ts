@@ -35,7 +35,7 @@ import type { SnapshotChunk } from '../store/snapshot.ts';
 import { afterOn } from '../time/clock.ts';
 import { FollowerReadThrottle } from './follower-read-throttle.ts';
 import { type CatalogRunner, PartitionRunner, type QueueRunner } from './partition-runner.ts';
-import type { RunnerDependencies } from './runner-types.ts';
+import type { RunnerDependencies } from './partition-runner-interfaces.ts';
 import { sendSnapshot } from './send-snapshot.ts';
 
 interface HostOptions

@@ -16,7 +16,7 @@ import {
   type ReplicaIdentity,
   ReplicaMachine,
 } from '../../core/cluster/replica/replica-machine.ts';
-import type { ReadRow } from '../../core/dispatch/message-rows.ts';
+import type { ReadRow } from '../../core/dispatch/decode-picked-messages.ts';
 import { RateMeter } from '../../core/dispatch/rate-meter.ts';
 import type { DataPartitionState } from '../../core/groups/data-partition-state.ts';
 import {
@@ -44,7 +44,7 @@ import type {
   LeaderMachine,
   PartitionFactory,
   RunnerDependencies,
-} from './runner-types.ts';
+} from './partition-runner-interfaces.ts';
 import { SendBatcher } from './send-batcher.ts';
 
 export type CatalogRunner = PartitionRunner<CatalogInput, CatalogState, CatalogLeader>;

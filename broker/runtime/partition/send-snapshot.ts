@@ -5,7 +5,7 @@ import type { CheckpointPin, Maintenance } from '../store/maintenance.ts';
 import { emptyChunk, exportSnapshot, type SnapshotChunk } from '../store/snapshot.ts';
 import { afterOn, type Clock } from '../time/clock.ts';
 import type { CatalogRunner, QueueRunner } from './partition-runner.ts';
-import type { RunnerDependencies } from './runner-types.ts';
+import type { RunnerDependencies } from './partition-runner-interfaces.ts';
 
 /** The interval of empty chunks. The receiver needs them while finished messages are skipped. */
 const keepAliveMs = 1_000;

@@ -9,10 +9,10 @@ import type { FailureSample } from '../../core/diagnosis/failures/failure-sample
 import type { EffectStart } from '../../core/diagnosis/incidents/symptom-starts.ts';
 import type { PartitionWork } from '../../core/diagnosis/trends/detect-changes.ts';
 import type { WaitQuestion, WaitSample } from '../../core/diagnosis/waits/wait-sample.ts';
-import type { ReadRow } from '../../core/dispatch/message-rows.ts';
+import type { ReadRow } from '../../core/dispatch/decode-picked-messages.ts';
 import type { StoredIncident } from '../../core/groups/incident-records.ts';
-import type { RetentionOptions } from '../../core/groups/retention-options.ts';
-import type { HistoryLimits } from '../../core/log/history-sampler.ts';
+import type { RetentionOptions } from '../../core/groups/retention-tightening.ts';
+import type { HistoryLimits } from '../../core/log/retention-sampler.ts';
 import type { InboxCounts } from '../../core/mqtt/inbox.ts';
 import type {
   MessageLocation,
@@ -24,8 +24,8 @@ import type { UnpostponedCounts } from '../../core/postpone/postponer.ts';
 import type { ChartPart, ChartRead } from '../charts/read-charts.ts';
 import type { ErrorCounts } from '../diagnosis/error-counts.ts';
 import type { SchedulePart } from '../schedules/schedule-progress.ts';
-import type { AddressQuery, AddressQueryResults } from '../topics/address-queries.ts';
-import type { PrefixedJobs, PrefixedJobsQuery } from './prefix-query.ts';
+import type { AddressQuery, AddressQueryResults } from '../topics/address-tree-queries.ts';
+import type { PrefixedJobs, PrefixedJobsQuery } from './prefixed-jobs-query.ts';
 
 export type BrowseState = 'ready' | 'leased' | 'scheduled' | 'dead';
 export type MessageState = BrowseState | 'acked' | 'expired' | 'dropped';

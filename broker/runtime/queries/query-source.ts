@@ -1,7 +1,7 @@
 import type { HealthProblem } from '../../../proto/shared/diagnosis/cluster/node-problems.ts';
 import type { StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { ReadRow } from '../../core/dispatch/message-rows.ts';
+import type { ReadRow } from '../../core/dispatch/decode-picked-messages.ts';
 import type { RateMeter } from '../../core/dispatch/rate-meter.ts';
 import type { DataPartitionState } from '../../core/groups/data-partition-state.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';

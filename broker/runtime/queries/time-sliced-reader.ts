@@ -27,7 +27,7 @@ import { Entry, type IEntry } from '../../../proto/log/log-messages.ts';
 import type { Steps } from '../../../proto/shared/stepwise-work.ts';
 import type { StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { ReadRow } from '../../core/dispatch/message-rows.ts';
+import type { ReadRow } from '../../core/dispatch/decode-picked-messages.ts';
 import { CpuMeter } from './cpu-meter.ts';
 
 /**

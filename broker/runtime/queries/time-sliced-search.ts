@@ -1,5 +1,5 @@
 import { Entry } from '../../../proto/log/log-messages.ts';
-import type { ReadRow } from '../../core/dispatch/message-rows.ts';
+import type { ReadRow } from '../../core/dispatch/decode-picked-messages.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import { parseSearchInSteps } from '../../core/search/parse-search.ts';
 import type { SearchedDelivery } from '../../core/search/searched-message.ts';

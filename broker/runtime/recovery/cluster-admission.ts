@@ -30,7 +30,7 @@ import {
   aloneTimeline,
   firstTimeline,
   type Timeline,
-} from '../../core/cluster/recovery/timeline.ts';
+} from '../../core/cluster/recovery/cluster-timeline.ts';
 import type { VersionedRecord } from '../../core/cluster/replica/partition-record.ts';
 import {
   newestSettings,

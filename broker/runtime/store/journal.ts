@@ -8,7 +8,7 @@ import {
   StorageError,
 } from '../../../storage-adapters/storage-adapter.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { SyncLatencyMeter } from './sync-timer.ts';
+import type { SyncLatencyMeter } from './sync-latency-meter.ts';
 
 /**
  * A partition that writes through the journal. It is notified of the result of each write, in

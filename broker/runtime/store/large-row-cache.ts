@@ -1,4 +1,4 @@
-import type { ReadRow } from '../../core/dispatch/message-rows.ts';
+import type { ReadRow } from '../../core/dispatch/decode-picked-messages.ts';
 
 export const largeRowBytes = 256 * 1024;
 const rowsMax = 8;

@@ -41,7 +41,7 @@ import type {
 } from '../../../storage-adapters/storage-adapter.ts';
 import type { DataPartitionState } from '../../core/groups/data-partition-state.ts';
 import type { PruneBatch } from '../../core/log/prunable-entries.ts';
-import { unpackOffsets } from '../../core/packed/offset-pack.ts';
+import { unpackOffsets } from '../../core/packed/offset-delta-codec.ts';
 
 /**
  * Log entries pruned per call to the store, which splits large deletes into transactions by bytes.

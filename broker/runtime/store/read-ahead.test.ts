@@ -8,7 +8,7 @@ import {
 } from '../../../storage-adapters/conformance/sample-rows.ts';
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
 import type { ReadLimit } from '../../../storage-adapters/storage-adapter.ts';
-import { packOffsets } from '../../core/packed/offset-pack.ts';
+import { packOffsets } from '../../core/packed/offset-delta-codec.ts';
 import { ReadAhead } from './read-ahead.ts';
 
 const rowBytes = 100;

@@ -1,6 +1,6 @@
 import { sumOf } from '../../../proto/shared/sum.ts';
 import type { ReadLimit, StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
-import type { ReadRow } from '../../core/dispatch/message-rows.ts';
+import type { ReadRow } from '../../core/dispatch/decode-picked-messages.ts';
 import type { Clock } from '../time/clock.ts';
 import { storedOffsets } from './stored-offsets.ts';
 

@@ -1,6 +1,9 @@
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { type StorageAdapter, StorageError } from '../../../storage-adapters/storage-adapter.ts';
-import { emergencyBytes, emergencyFloorBytes } from '../../core/cluster/replica/writable-space.ts';
+import {
+  emergencyBytes,
+  emergencyFloorBytes,
+} from '../../core/cluster/replica/partition-disk-space.ts';
 import { emptyLog, type StoredLog } from '../../core/log/partition-log.ts';
 import { type After, sleepOn } from '../time/clock.ts';
 import { type DiskSpaceMonitor, remeasureFraction } from './disk-space-monitor.ts';

@@ -13,7 +13,7 @@ import {
   type StoreFileRecord,
   unlessMissing,
   writeStoreFile,
-} from './store-file.ts';
+} from './store-record-file.ts';
 
 /** Reads the id of a store on which no node runs. Resolves to undefined if it cannot be read. */
 export type ReadStorageId = (store: string) => Promise<string | undefined>;

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { IndexBlock } from '../../../storage-adapters/storage-adapter.ts';
-import { packOffsets } from '../../core/packed/offset-pack.ts';
+import { packOffsets } from '../../core/packed/offset-delta-codec.ts';
 import { storedOffsets } from './stored-offsets.ts';
 
 const group = 7;

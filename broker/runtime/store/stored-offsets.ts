@@ -1,6 +1,6 @@
 import type { IndexBlock, StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
 import type { OffsetIndex, OffsetRun } from '../../core/groups/offset-index.ts';
-import { unpackOffsets } from '../../core/packed/offset-pack.ts';
+import { unpackOffsets } from '../../core/packed/offset-delta-codec.ts';
 
 /**
  * The number of index blocks read first when a queue's message offsets are looked up. Later reads

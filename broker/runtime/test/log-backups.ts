@@ -1,6 +1,6 @@
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
 import type { LogRow } from '../../../storage-adapters/storage-adapter.ts';
-import { recoveryEpochAbove } from '../../core/cluster/recovery/timeline.ts';
+import { recoveryEpochAbove } from '../../core/cluster/recovery/cluster-timeline.ts';
 import type { RuntimeRig } from './with-runtime.ts';
 
 /** The rows of each partition's log, by partition. */

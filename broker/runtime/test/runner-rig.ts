@@ -16,7 +16,11 @@ import { FeedHub } from '../feed/feed-hub.ts';
 import { NodeMemory } from '../node-memory.ts';
 import { FollowerReadThrottle } from '../partition/follower-read-throttle.ts';
 import { PartitionRunner } from '../partition/partition-runner.ts';
-import type { CommonInput, LeaderMachine, RunnerDependencies } from '../partition/runner-types.ts';
+import type {
+  CommonInput,
+  LeaderMachine,
+  RunnerDependencies,
+} from '../partition/partition-runner-interfaces.ts';
 import { Journal } from '../store/journal.ts';
 import { ReadAhead } from '../store/read-ahead.ts';
 import { RowCache } from '../store/row-cache.ts';

@@ -11,7 +11,7 @@ import {
   type WatchedGroup,
   type WatchRequest,
   type WatchResponse,
-} from './watch-calls.ts';
+} from './backlog-watch-protocol.ts';
 
 /**
  * How long the nodes that are next in the round robin can take a backlog before the others learn of

@@ -4,7 +4,7 @@
 // own node (`waiting-receives.ts`), and opens long polls only where the subscription has a *backlog*:
 // due messages without a lease. A backlog may be undeliverable, so pauses, rates and order remain
 // the partition's decisions. To learn of backlogs, a node keeps one call open at each leading node,
-// itself included, for all its subscriptions (`watch-link.ts`). That call also names the waiting
+// itself included, for all its subscriptions (`backlog-long-poll.ts`). That call also names the waiting
 // workers, for `why` and the lists. The leader responds with a *notice* when a backlog begins,
 // first to the node whose worker is next (`backlog-notifier.ts`). The node believes the notice until
 // the response to a receive reports an empty partition. No message is stranded: a leader repeats
@@ -17,8 +17,8 @@ import type { LeaderCache } from '../membership/leader-cache.ts';
 import type { PeerCalls } from '../membership/peer-calls.ts';
 import type { After } from '../time/clock.ts';
 import { WaitingReceives } from './waiting-receives.ts';
-import type { BacklogNotice, WatchedGroup, WatchResponse } from './watch-calls.ts';
-import { BacklogLongPoll } from './watch-link.ts';
+import type { BacklogNotice, WatchedGroup, WatchResponse } from './backlog-watch-protocol.ts';
+import { BacklogLongPoll } from './backlog-long-poll.ts';
 
 /** The interval at which leaders learn of changes among the waiting workers. */
 const reportMs = 1_000;

@@ -1,7 +1,7 @@
 import { limits } from '../../../proto/limits.ts';
 import { type WorkerIdentity, workerKey } from '../../../proto/shared/diagnosis/worker-name.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { type BacklogNotice, unknownBacklog } from './watch-calls.ts';
+import { type BacklogNotice, unknownBacklog } from './backlog-watch-protocol.ts';
 
 /** How long leaders still count a receive that has ended. So a renewed long poll is no news. */
 const lingerMs = 1_000;

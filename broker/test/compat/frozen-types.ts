@@ -16,7 +16,7 @@ import type {
   RecoveryRequest,
 } from '../../core/cluster/recovery/store-admission.ts';
 import type { StoreReport } from '../../core/cluster/recovery/store-report.ts';
-import type { Timeline } from '../../core/cluster/recovery/timeline.ts';
+import type { Timeline } from '../../core/cluster/recovery/cluster-timeline.ts';
 import type { PartitionRecord } from '../../core/cluster/replica/partition-record.ts';
 import type { Findings } from '../../core/diagnosis/incidents/stored-findings.ts';
 import type * as main from '../../main.ts';
@@ -30,8 +30,8 @@ import type { NodeDescription } from '../../runtime/membership/node-description.
 import type { PeerCall } from '../../runtime/membership/peer-network.ts';
 import type { PeerReply } from '../../runtime/membership/peer-reply.ts';
 import type { PartitionQuery, QueryResults } from '../../runtime/queries/partition-query.ts';
-import type { WrittenStoreRecord } from '../../runtime/store/store-file.ts';
-import type { WatchResponse } from '../../runtime/waiting/watch-calls.ts';
+import type { WrittenStoreRecord } from '../../runtime/store/store-record-file.ts';
+import type { WatchResponse } from '../../runtime/waiting/backlog-watch-protocol.ts';
 
 /** Data that nodes send to each other with its keys. A cluster may run two releases at once. */
 export interface PeerTypes {

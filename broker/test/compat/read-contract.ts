@@ -4,7 +4,7 @@ import { exitCodes } from '../../../tui/commands/exit-codes.ts';
 import type { Argument, Option } from '../../../tui/commands/option.ts';
 import { loadCommands } from '../../../tui/commands/registry.ts';
 import { nodeOptions } from '../../../tui/commands/serve/node-options.ts';
-import { variableName } from '../../../tui/commands/serve/node-variables.ts';
+import { variableName } from '../../../tui/commands/serve/env-and-config-file.ts';
 import { optionName } from '../../../tui/text/option-text.ts';
 import { nodeMetricTable, queueMetricTable } from '../../metrics/metric-table.ts';
 import { withHttpEdge } from '../rig/with-http-edge.ts';

@@ -4,7 +4,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
 import { nodeOptions } from '../../../tui/commands/serve/node-options.ts';
-import { variableName } from '../../../tui/commands/serve/node-variables.ts';
+import { variableName } from '../../../tui/commands/serve/env-and-config-file.ts';
 import { stopMs } from '../../../tui/commands/up/start-child-node.ts';
 import type { NodeSettings } from '../../main.ts';
 import { withTemporaryDirectory } from '../rig/temporary-directory.ts';

@@ -5,7 +5,7 @@ import {
   type CreateQueue,
   type Receipt,
 } from '../../../tui/client/client.ts';
-import { isOutcomeUnknown, isSequenceLost } from '../../../tui/client/send/send-errors.ts';
+import { isOutcomeUnknown, isSequenceLost } from '../../../tui/client/send/send-retry-rules.ts';
 import { payloadOf, StormLedger } from '../faults/storm-ledger.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { type Clients, type Payload, roundSize } from './clients.ts';

@@ -2,7 +2,7 @@ import { inspect } from 'node:util';
 import fc from 'fast-check';
 import { BrokerError } from '../../core/broker-error.ts';
 import { decodeCall, encodeCall } from '../../peers/call-codec.ts';
-import { Malformed } from '../../peers/malformed-input.ts';
+import { Malformed } from '../../peers/decode-checks.ts';
 import { partitionRequest, peerCall } from '../../peers/test/peer-arbitraries.ts';
 import { handlePeerCall } from '../../runtime/membership/handle-peer-call.ts';
 import type { PeerCall } from '../../runtime/membership/peer-network.ts';

@@ -29,7 +29,7 @@ const belowCommands = ['tui/operations/', 'tui/payloads/', 'tui/text/', ...sdkEn
  */
 const belowScreen = [
   'tui/commands/command-form.ts',
-  'tui/commands/command-forms.ts',
+  'tui/commands/command-form-registry.ts',
   'tui/commands/print/describe-error.ts',
   'tui/commands/command-error.ts',
   ...belowCommands,
@@ -170,7 +170,7 @@ export const layers: readonly Layer[] = [
     node: false,
   },
   {
-    at: ['broker/listeners/server-setup.ts'],
+    at: ['broker/listeners/address-and-tls-setup.ts'],
     ours: ['broker/listeners/listener.ts', 'proto/'],
     packages: [],
     node: true,
@@ -184,10 +184,10 @@ export const layers: readonly Layer[] = [
       'broker/listeners/zero-copy-payloads.ts',
       'broker/listeners/mqtt/',
       'broker/listeners/listener.ts',
-      'broker/listeners/server-setup.ts',
+      'broker/listeners/address-and-tls-setup.ts',
       'broker/router/groups/group-consumer.ts',
       'broker/router/input-checks.ts',
-      'broker/auth/throttle.ts',
+      'broker/auth/keyed-rate-limiter.ts',
       'broker/core/routing/',
       'broker/runtime/time/clock.ts',
       'type:broker/',
@@ -202,7 +202,7 @@ export const layers: readonly Layer[] = [
     ours: [
       'broker/listeners/http/',
       'broker/listeners/audited-fields.ts',
-      'broker/listeners/server-setup.ts',
+      'broker/listeners/address-and-tls-setup.ts',
       'broker/router/input-checks.ts',
       'type:broker/',
       'proto/',
@@ -215,7 +215,7 @@ export const layers: readonly Layer[] = [
     at: ['broker/listeners/http/'],
     ours: [
       'broker/listeners/audited-fields.ts',
-      'broker/listeners/server-setup.ts',
+      'broker/listeners/address-and-tls-setup.ts',
       'broker/listeners/listener.ts',
       'broker/listeners/ping-responder.ts',
       'broker/listeners/slow-reader-detector.ts',
@@ -268,7 +268,7 @@ export const layers: readonly Layer[] = [
   {
     at: ['broker/bench/'],
     ours: [
-      'tui/commands/serve/process-settings.ts',
+      'tui/commands/serve/v8-and-malloc-settings.ts',
       'broker/',
       'storage-adapters/',
       'migrations/',
@@ -317,7 +317,7 @@ export const layers: readonly Layer[] = [
     node: true,
   },
   {
-    at: ['tui/bundled-program.ts'],
+    at: ['tui/load-bundle.ts'],
     ours: ['tui/run-cli.ts'],
     packages: ['(computed)'],
     node: true,
@@ -407,7 +407,7 @@ export const layers: readonly Layer[] = [
       'storage-adapters/',
       'proto/',
       'tui/text/',
-      'tui/commands/serve/parse-settings.ts',
+      'tui/commands/serve/parse-env-file.ts',
     ],
     packages: [],
     node: true,

@@ -1,8 +1,8 @@
 import type { IConnectPacket } from 'mqtt-packet';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { KeyedRateLimiter } from '../../auth/throttle.ts';
-import { bridgeStateName } from '../../listeners/mqtt/bridge-states.ts';
+import { KeyedRateLimiter } from '../../auth/keyed-rate-limiter.ts';
+import { bridgeStateName } from '../../listeners/mqtt/bridge-connection-states.ts';
 import type { MqttService } from '../../listeners/mqtt/mqtt-service.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import {

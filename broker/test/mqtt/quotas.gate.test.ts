@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { willBytesMax } from '../../router/quotas/full-quotas.ts';
+import { willBytesMax } from '../../router/quotas/full-quota-tracker.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { admin, type MqttNode, numbers, withMqttNode } from './mqtt-node.ts';
 

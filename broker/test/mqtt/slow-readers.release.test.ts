@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
 import { mqttLimits } from '../../listeners/mqtt/mqtt-limits.ts';
 import { packetItemsMax } from '../../listeners/mqtt/packets/decode.ts';
-import { LiveSubscriber } from '../../listeners/mqtt/subscriber.ts';
+import { LiveSubscriber } from '../../listeners/mqtt/live-subscriber.ts';
 import { timeSliceMax } from '../../listeners/mqtt/time-sliced-loop.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { admin, ana, type MqttNode, numbers, replace, testsOnOneNode } from './mqtt-node.ts';

@@ -1,5 +1,5 @@
 import * as assert from 'uvu/assert';
-import type { MqttClient } from '../../../proto/http/clients.ts';
+import type { MqttClient } from '../../../proto/http/mqtt-clients.ts';
 import { freePorts } from '../rig/free-ports.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { registerUser } from '../rig/test-users.ts';

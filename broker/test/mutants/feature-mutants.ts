@@ -102,13 +102,13 @@ export const featureMutants: readonly Mutant[] = [
     name: 'sessions: a client reconnects before its will is published',
     find: 'if (isWillOpen && (entry.cleanStart || owesWill(previous, now)))',
     replace: 'if (isWillOpen && entry.cleanStart)',
-    killer: { test: 'core/mqtt/client-record.test' },
+    killer: { test: 'core/mqtt/mqtt-session-record.test' },
   },
   {
     name: 'sessions: a QoS 2 message that is repeated before its commit is stored twice',
     find: 'uncommitted?.incoming.get(message.packetId!) ?? inbox?.incoming.get(message.packetId!)',
     replace: 'inbox?.incoming.get(message.packetId!)',
-    killer: { test: '/client-sessions.test' },
+    killer: { test: '/client-session-registry.test' },
   },
   {
     name: 'webhooks: a redirect counts as delivered',

@@ -5,7 +5,7 @@ import type { MessageSupplier } from '../../listeners/mqtt/outbox.ts';
 import {
   type PersistentSessionClient,
   PersistentSessionSender,
-} from '../../listeners/mqtt/session-pump.ts';
+} from '../../listeners/mqtt/persistent-session-sender.ts';
 import type { NodeRouter } from '../../router/node-router.ts';
 import { SimulatedCluster } from './simulated-cluster.ts';
 

@@ -6,7 +6,7 @@ import type {
   RecoveryCalls,
   RegistrationOutcome,
 } from '../../coordinator/coordinator.ts';
-import type { Timeline } from '../../core/cluster/recovery/timeline.ts';
+import type { Timeline } from '../../core/cluster/recovery/cluster-timeline.ts';
 import type {
   PartitionRecord,
   VersionedRecord,

@@ -14,7 +14,7 @@ import type {
   RecoveryRequest,
 } from '../../core/cluster/recovery/store-admission.ts';
 import type { StoreReport } from '../../core/cluster/recovery/store-report.ts';
-import { firstTimeline, type Timeline } from '../../core/cluster/recovery/timeline.ts';
+import { firstTimeline, type Timeline } from '../../core/cluster/recovery/cluster-timeline.ts';
 import type {
   PartitionRecord,
   VersionedRecord,

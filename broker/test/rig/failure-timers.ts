@@ -1,4 +1,4 @@
-import { timerFactorVariable } from '../../start/failure-timers.ts';
+import { timerFactorVariable } from '../../start/failure-detection-timers.ts';
 
 /**
  * The factor that the runner gives to the failure timers of all nodes. A node that is short of CPU

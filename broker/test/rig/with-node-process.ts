@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { withNodeSettings } from '../../../tui/commands/serve/process-settings.ts';
+import { withNodeSettings } from '../../../tui/commands/serve/v8-and-malloc-settings.ts';
 import type { NodeSettings } from '../../main.ts';
 import { withTemporaryDirectory } from './temporary-directory.ts';
 import { adminToken, registerUser } from './test-users.ts';

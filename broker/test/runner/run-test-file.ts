@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { dirname, extname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { timerFactorVariable } from '../../start/failure-timers.ts';
+import { timerFactorVariable } from '../../start/failure-detection-timers.ts';
 import { generousTimerFactor } from '../rig/failure-timers.ts';
 import { patienceMs } from '../rig/wait-until.ts';
 import { killProcesses, leftoverProcesses, testRunVariable } from './leftover-processes.ts';

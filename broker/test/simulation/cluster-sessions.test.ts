@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import type { ClientSession } from '../../router/mqtt/client-session.ts';
-import type { SessionSettings } from '../../router/mqtt/client-sessions.ts';
+import type { SessionSettings } from '../../router/mqtt/client-session-registry.ts';
 import { nodeGoneMs } from '../../router/mqtt/session-sweeper.ts';
 import type { NodeRouter } from '../../router/node-router.ts';
 import { calmCluster } from './scenarios/calm-cluster.ts';

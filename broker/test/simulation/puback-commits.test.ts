@@ -6,7 +6,7 @@ import type { MessageSupplier } from '../../listeners/mqtt/outbox.ts';
 import {
   type PersistentSessionClient,
   PersistentSessionSender,
-} from '../../listeners/mqtt/session-pump.ts';
+} from '../../listeners/mqtt/persistent-session-sender.ts';
 import type { NodeRouter } from '../../router/node-router.ts';
 import { withLimits } from '../../router/test/mqtt-calls.ts';
 import { calmCluster } from './scenarios/calm-cluster.ts';

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { BrokerError } from '../../core/broker-error.ts';
-import { toListenAddress } from '../../listeners/server-setup.ts';
+import { toListenAddress } from '../../listeners/address-and-tls-setup.ts';
 import { replace } from '../mqtt/mqtt-node.ts';
 import { registerUser } from '../rig/test-users.ts';
 import { waitUntil } from '../rig/wait-until.ts';

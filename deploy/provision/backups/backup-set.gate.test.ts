@@ -9,7 +9,7 @@ import {
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { backUpStore } from '../../../broker/admin/backups.ts';
+import { backUpStore } from '../../../broker/admin/back-up-store.ts';
 import type { SimulatedCluster } from '../../../broker/test/recovery/simulated-cluster.ts';
 import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-directory.ts';
 import { withNode } from '../../../broker/test/rig/with-node.ts';

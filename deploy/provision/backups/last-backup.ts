@@ -3,7 +3,7 @@
 import { hostname } from 'node:os';
 import { dirname, resolve } from 'node:path';
 import { relativeText } from '../../../tui/text/number-text.ts';
-import type { ServerCluster } from '../cluster.ts';
+import type { ServerCluster } from '../inspect-cluster.ts';
 import type { Server } from '../inspect-server.ts';
 import { base64 } from '../remote-shell.ts';
 import { listSets } from './backup-directory.ts';

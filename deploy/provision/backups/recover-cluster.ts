@@ -1,6 +1,6 @@
 // Rebuilds ZooKeeper's records from the restored stores.
 import { startZooKeeper } from '../apply-changes.ts';
-import { type ServerCluster, zooKeepersOf } from '../cluster.ts';
+import { type ServerCluster, zooKeepersOf } from '../inspect-cluster.ts';
 import { ProvisionError } from '../errors.ts';
 import type { Server } from '../inspect-server.ts';
 import { stop } from '../node-services.ts';

@@ -2,7 +2,7 @@
 import { statSync } from 'node:fs';
 import { basename } from 'node:path';
 import { PreflightError } from '../errors.ts';
-import type { BackupFile } from './backup-file.ts';
+import type { BackupFile } from './verify-backup-file.ts';
 import {
   type BackupSet,
   nodesWithFile,
@@ -15,7 +15,7 @@ import {
   judgeFiles,
   missingFileText,
   type NodeWithoutFile,
-} from './sufficient-files.ts';
+} from './backup-coverage.ts';
 
 /** How long a node keeps a moved replica by default. Files that are further apart may lack it. */
 const spreadMsMax = 15 * 60_000;

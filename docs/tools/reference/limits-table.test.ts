@@ -3,10 +3,10 @@
 import { readFileSync } from 'node:fs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { bridgeStatesMax } from '../../../broker/listeners/mqtt/bridge-states.ts';
+import { bridgeStatesMax } from '../../../broker/listeners/mqtt/bridge-connection-states.ts';
 import { mqttLimits } from '../../../broker/listeners/mqtt/mqtt-limits.ts';
 import { packetItemsMax } from '../../../broker/listeners/mqtt/packets/decode.ts';
-import { willBytesMax } from '../../../broker/router/quotas/full-quotas.ts';
+import { willBytesMax } from '../../../broker/router/quotas/full-quota-tracker.ts';
 import { lineBytesMax } from '../../../broker/start/create-log.ts';
 import { callSocket } from '../../../proto/calls/call-socket.ts';
 import { limits } from '../../../proto/limits.ts';

@@ -3,7 +3,7 @@ import { describeOption, optionFlags } from '../../../tui/commands/parse-argumen
 import { storeCaVariable } from '../../../tui/commands/serve/ca-settings.ts';
 import { secretVariable } from '../../../tui/commands/serve/cluster-options.ts';
 import { nodeOptions } from '../../../tui/commands/serve/node-options.ts';
-import { variableName } from '../../../tui/commands/serve/node-variables.ts';
+import { variableName } from '../../../tui/commands/serve/env-and-config-file.ts';
 import { code, page, prose, table } from './markdown.ts';
 
 export function settingsSection(): string {

@@ -7,7 +7,7 @@ import {
   type Reason,
 } from './cause-definition.ts';
 import type { FailureCause } from './comparison/failure-causes.ts';
-import { allowedWait } from './groups/allowances.ts';
+import { allowedWait } from './groups/finding-tolerances.ts';
 import { inLocalTime } from './groups/load-change-text.ts';
 import { queueRowOf } from './groups/verdict.ts';
 

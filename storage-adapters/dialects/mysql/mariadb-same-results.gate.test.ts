@@ -1,4 +1,4 @@
-import { registerSameResults } from '../../conformance/same-results.ts';
+import { registerSameResults } from '../../conformance/compare-with-memory-store.ts';
 import { mysqlStores } from '../../test/server-stores.ts';
 
 const { kind, test } = mysqlStores('mariadb');

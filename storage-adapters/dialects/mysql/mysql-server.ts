@@ -15,7 +15,7 @@ import {
   type ServerSettings,
   sessionTimeoutSeconds,
 } from '../server/database-server.ts';
-import type { ServerFiles } from '../server/locate-server.ts';
+import type { ServerFiles } from '../server/locate-server-disk.ts';
 import { toServerError } from '../server/server-errors.ts';
 import { MysqlConnection, mysqlSocketOf } from './mysql-connection.ts';
 

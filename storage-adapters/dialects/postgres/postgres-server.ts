@@ -13,7 +13,7 @@ import {
   type ServerSettings,
   sessionTimeoutSeconds,
 } from '../server/database-server.ts';
-import type { ServerFiles } from '../server/locate-server.ts';
+import type { ServerFiles } from '../server/locate-server-disk.ts';
 import { toServerError } from '../server/server-errors.ts';
 import { requireChannelBinding } from './channel-binding.ts';
 import { PostgresConnection, postgresSocketOf, typeParsers } from './postgres-connection.ts';

@@ -6,7 +6,7 @@ import type { Knex } from 'knex';
 import type { SqlRow, SqlValue } from '../../queries/query.ts';
 import { StorageError, type StorageStats } from '../../storage-adapter.ts';
 import type { StorageOptions } from '../dialect.ts';
-import type { DatabaseEndpoint, ServerFiles } from './locate-server.ts';
+import type { DatabaseEndpoint, ServerFiles } from './locate-server-disk.ts';
 import { type DatabaseAddress, tlsOptions } from './server-address.ts';
 import { hasKind, ServerError, saysNoTls, toServerError } from './server-errors.ts';
 

@@ -10,7 +10,7 @@ import {
   missingStartText,
   readLoss,
   recordLoss,
-} from '../../queries/lost-write-rows.ts';
+} from '../../queries/lost-write-detection.ts';
 import { beginBoot, readIdentity, readWritePosition } from '../../queries/node-row.ts';
 import { readPartitions } from '../../queries/partition-rows.ts';
 import { type Query, withChanges } from '../../queries/query.ts';
@@ -57,7 +57,7 @@ const countWaitsMs = 3_000;
  *
  * The writing session holds the lock of the database. The lock ends with the connection, so every
  * transaction also checks that no other node has opened the store since: see `IdempotentWrite`.
- * Each new session checks that the server still has all confirmed writes: see queries/lost-write-rows.ts.
+ * Each new session checks that the server still has all confirmed writes: see queries/lost-write-detection.ts.
  *
  * A start or a takeover may find writes that are visible, but not durable yet. The response to the
  * commit that records the start covers them.

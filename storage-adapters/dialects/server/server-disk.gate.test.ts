@@ -29,7 +29,7 @@ import { assertCode } from '../../conformance/suite.ts';
 import { openStorage } from '../../open-storage.ts';
 import type { StorageAdapter } from '../../storage-adapter.ts';
 import { withStore } from '../../test/with-store.ts';
-import { unknownDiskReasons } from './locate-server.ts';
+import { unknownDiskReasons } from './locate-server-disk.ts';
 
 const test = testUnless(
   missingPackage(...mariadbPackages, ...postgresPackages) ?? (await missingSmallDisk()),

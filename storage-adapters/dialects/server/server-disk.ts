@@ -23,7 +23,7 @@ import { type Query, selectFirst } from '../../queries/query.ts';
 import type { DiskFacts, StorageStats } from '../../storage-adapter.ts';
 import { diskFreeBytes, measureDisk } from '../disk-space.ts';
 import type { DatabaseServer, ServerConnection, StoreSize } from './database-server.ts';
-import { type DataLocation, locateServer, unknownDiskReasons } from './locate-server.ts';
+import { type DataLocation, locateServer, unknownDiskReasons } from './locate-server-disk.ts';
 import type { ReusableSpace } from './reusable-space.ts';
 import { isRetryable } from './server-errors.ts';
 

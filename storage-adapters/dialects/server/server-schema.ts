@@ -8,7 +8,7 @@ import {
   requireOwnDatabase,
   requireUpToDate,
 } from '../../migrate-store.ts';
-import { createLossTableSql, lossTables } from '../../queries/lost-write-rows.ts';
+import { createLossTableSql, lossTables } from '../../queries/lost-write-detection.ts';
 import type { Query } from '../../queries/query.ts';
 import { StorageError } from '../../storage-adapter.ts';
 import type { StorageOptions } from '../dialect.ts';
@@ -83,7 +83,7 @@ export async function migrate(
   }
 }
 
-/** Creates the tables of queries/lost-write-rows.ts that the database lacks. */
+/** Creates the tables of queries/lost-write-detection.ts that the database lacks. */
 export async function addLossTables(
   server: DatabaseServer,
   connection: ServerConnection,

@@ -10,7 +10,7 @@ import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-direc
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { callSocket } from '../../../proto/calls/call-socket.ts';
 import { ScriptedSockets } from '../test/scripted-sockets.ts';
-import { AdaptiveTimeoutConnectors } from './connectors.ts';
+import { AdaptiveTimeoutConnectors } from './adaptive-timeout-connectors.ts';
 import { upgradeToWebSocket } from './websocket-upgrade.ts';
 
 /** Resolves with `granted`, or with the message of the error. */

@@ -3,7 +3,7 @@ import type { Socket } from 'node:net';
 import { acceptKeyOf, callSocket } from '../../../proto/calls/call-socket.ts';
 import { userAgent } from '../transport/http-exchange.ts';
 import { CallSocket } from './call-socket.ts';
-import type { AdaptiveTimeoutConnectors } from './connectors.ts';
+import type { AdaptiveTimeoutConnectors } from './adaptive-timeout-connectors.ts';
 
 /** How long the upgrade and the echo after it may stall. */
 const stallMs = 60_000;

@@ -12,7 +12,7 @@ import {
 import { fileTextOf } from '../../../proto/shared/text/text-file.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import type { LearnedNodes } from '../nodes/node-list.ts';
-import { type ContextMark, contextMarkOf, isContextMark } from './context-mark.ts';
+import { type ContextMark, contextMarkOf, isContextMark } from './context-safeguards.ts';
 import { readFileIfExists, withFileLock } from './file-lock.ts';
 
 /**

@@ -4,12 +4,12 @@ import {
   knownOptions,
   type MethodUsage,
   refuseUnknownOptions,
-} from '../known-options.ts';
+} from '../unknown-option-checks.ts';
 import { ignoreErrorCode } from '../resources/create-if-not-exists.ts';
 import { printRejection } from '../safe-callbacks.ts';
 import { retryIfResponseLost } from '../transport/retry-lost-response.ts';
 import type { CallOptions } from '../transport/transport.ts';
-import { type DefinitionClients, definitionCrudCalls } from './calls-by-kind.ts';
+import { type DefinitionClients, definitionCrudCalls } from './definition-crud-calls.ts';
 import { checkDefinitions } from './check-definitions.ts';
 import {
   type DefinitionSet,

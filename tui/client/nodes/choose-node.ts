@@ -1,5 +1,5 @@
 // The rules by which a call chooses among a client's addresses.
-import type { AbortSignalLike } from '../transport/aborter.ts';
+import type { AbortSignalLike } from '../transport/light-abort-controller.ts';
 import { withTimeout } from '../transport/timers.ts';
 import type { RemoteNode } from './remote-node.ts';
 

@@ -2,7 +2,7 @@ import type { FeedMessage as FeedMessageJson, FeedPage } from '../../../proto/ht
 import { feedPaths, isMissingName } from '../../../proto/http/paths.ts';
 import { limits } from '../../../proto/limits.ts';
 import { ChasquiError, missingNameError } from '../chasqui-error.ts';
-import type { MethodUsage } from '../known-options.ts';
+import type { MethodUsage } from '../unknown-option-checks.ts';
 import { printRejection } from '../safe-callbacks.ts';
 import { type AuthorizedCalls, renewable } from '../transport/authorized-calls.ts';
 import { RetryBudget, type RetryBudgetOptions } from '../transport/retry-budget.ts';

@@ -5,7 +5,7 @@ import { HighChurnMap } from '../../../proto/shared/high-churn-map.ts';
 import { ChasquiError, errorOfItem } from '../chasqui-error.ts';
 import type { GroupMessages } from '../resources/group-messages.ts';
 import { encodeJson, invalidFieldError } from '../send/encode-json.ts';
-import { LightAbortController } from '../transport/aborter.ts';
+import { LightAbortController } from '../transport/light-abort-controller.ts';
 import { callAfter } from '../transport/timers.ts';
 import { cancellationError, type Interruption, JobRun, lostLeaseError } from '../worker/job-run.ts';
 import { activeHeartbeats, isSelfSettled } from '../worker/self-settled-jobs.ts';

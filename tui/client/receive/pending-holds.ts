@@ -1,6 +1,6 @@
 import type { HoldScope } from '../../../proto/holds.ts';
 import { limits } from '../../../proto/limits.ts';
-import type { AbortSignalLike } from '../transport/aborter.ts';
+import type { AbortSignalLike } from '../transport/light-abort-controller.ts';
 import { withTimeout } from '../transport/timers.ts';
 import type { ReceivedMessage } from './received-message.ts';
 

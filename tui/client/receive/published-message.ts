@@ -2,7 +2,7 @@ import type { FeedMessage as FeedMessageJson } from '../../../proto/http/feeds.t
 import { decodeUtf8, joinBytes } from '../../../proto/shared/bytes.ts';
 import { jobNameOf } from '../../../proto/shared/text/job-name.ts';
 import { parseWithBigints } from '../../../proto/shared/text/json/json-format.ts';
-import { knownOptions } from '../known-options.ts';
+import { knownOptions } from '../unknown-option-checks.ts';
 import { makeAssignable } from './assignable-getters.ts';
 import { isRawPayload, payloadBytes } from './payload-bytes.ts';
 

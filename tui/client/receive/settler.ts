@@ -4,7 +4,7 @@ import { HighChurnMap } from '../../../proto/shared/high-churn-map.ts';
 import { ChasquiError, errorOfItem } from '../chasqui-error.ts';
 import { GroupMessages, releaseTimeoutMs } from '../resources/group-messages.ts';
 import { Batcher } from '../send/batcher.ts';
-import { LightAbortController } from '../transport/aborter.ts';
+import { LightAbortController } from '../transport/light-abort-controller.ts';
 import { type Backoff, backoffMs } from '../transport/backoff.ts';
 import { isTemporaryRefusal, mayHaveHappened } from '../transport/retry-rules.ts';
 import { callAfter, sleep } from '../transport/timers.ts';

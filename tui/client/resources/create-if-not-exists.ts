@@ -8,8 +8,8 @@ import {
   unsetValue,
 } from '../definitions/definition-schema.ts';
 import { fieldsToTakeOver } from '../definitions/takeover-fields.ts';
-import { callOptions, knownOptions } from '../known-options.ts';
-import { isOutcomeUnknown } from '../send/send-errors.ts';
+import { callOptions, knownOptions } from '../unknown-option-checks.ts';
+import { isOutcomeUnknown } from '../send/send-retry-rules.ts';
 import type { CallOptions } from '../transport/transport.ts';
 
 export interface CreateOptions extends CallOptions {

@@ -9,9 +9,9 @@ import type {
   NewServiceToken,
   ServiceToken,
   ServiceTokenList,
-} from '../../../proto/http/access.ts';
+} from '../../../proto/http/grants-and-tokens.ts';
 import { accessPaths } from '../../../proto/http/paths.ts';
-import { refuseUnknownOptions } from '../known-options.ts';
+import { refuseUnknownOptions } from '../unknown-option-checks.ts';
 import { encodeJson } from '../send/encode-json.ts';
 import { RestCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions } from '../transport/transport.ts';

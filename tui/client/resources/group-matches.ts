@@ -9,7 +9,7 @@ import type {
 } from '../../../proto/http/search-matches.ts';
 import { limits } from '../../../proto/limits.ts';
 import { ChasquiError } from '../chasqui-error.ts';
-import { callOptions, knownOptions, type MethodUsage } from '../known-options.ts';
+import { callOptions, knownOptions, type MethodUsage } from '../unknown-option-checks.ts';
 import { printRejection } from '../safe-callbacks.ts';
 import { encodeJson } from '../send/encode-json.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';

@@ -28,7 +28,7 @@ import {
   knownOptions,
   type MethodUsage,
   refuseUnknownOptions,
-} from '../known-options.ts';
+} from '../unknown-option-checks.ts';
 import { processName } from '../receive/process-name.ts';
 import { printRejection } from '../safe-callbacks.ts';
 import { encodeJson, invalidFieldError } from '../send/encode-json.ts';

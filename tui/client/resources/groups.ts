@@ -1,5 +1,5 @@
 import type { DefinedGroup } from '../../../proto/http/definitions.ts';
-import type { History, HistoryQuery } from '../../../proto/http/history.ts';
+import type { History, HistoryQuery } from '../../../proto/http/chart-history.ts';
 import type { GroupPaths } from '../../../proto/http/paths.ts';
 import type {
   Consumer,
@@ -20,7 +20,7 @@ import {
   knownOptions,
   type MethodUsage,
   refuseUnknownOptions,
-} from '../known-options.ts';
+} from '../unknown-option-checks.ts';
 import { encodeJson } from '../send/encode-json.ts';
 import { type AuthorizedCalls, RestCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions } from '../transport/transport.ts';

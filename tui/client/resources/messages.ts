@@ -17,7 +17,7 @@ import {
   knownOptions,
   type MethodUsage,
   refuseUnknownOptions,
-} from '../known-options.ts';
+} from '../unknown-option-checks.ts';
 import { encodeJson, isErrorOrRegExp } from '../send/encode-json.ts';
 import { ResultWaiter, type WaitOptions } from '../send/result-waiter.ts';
 import { type SendResponse, sendResponseOf, withoutOwnRetry } from '../send/send-body.ts';

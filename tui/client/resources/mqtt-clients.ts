@@ -3,9 +3,9 @@ import type {
   ListClientsQuery,
   MqttClient,
   MqttClientPage,
-} from '../../../proto/http/clients.ts';
+} from '../../../proto/http/mqtt-clients.ts';
 import { clientPaths } from '../../../proto/http/paths.ts';
-import { refuseUnknownOptions } from '../known-options.ts';
+import { refuseUnknownOptions } from '../unknown-option-checks.ts';
 import { RestCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions } from '../transport/transport.ts';
 

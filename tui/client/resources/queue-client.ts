@@ -6,7 +6,7 @@ import {
   knownOptions,
   type MethodUsage,
   refuseUnknownOptions,
-} from '../known-options.ts';
+} from '../unknown-option-checks.ts';
 import type { FeedMessage, FeedOptions, OpenFeed } from '../receive/follow-feed.ts';
 import type { PayloadValidator } from '../receive/payload-schema.ts';
 import { isMessageField, type OutgoingMessage } from '../send/outgoing-message.ts';
@@ -17,13 +17,13 @@ import {
   sendAndWait,
   withTimeToLive,
 } from '../send/send-and-wait.ts';
-import { type SendOne, sendToQueue, withBackpressure } from '../send/send-call.ts';
+import { type SendOne, sendToQueue, withBackpressure } from '../send/buffer-messages.ts';
 import type { Sender } from '../send/sender.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import { recordCancelPrefix } from '../worker/self-settled-jobs.ts';
 import { GroupClient, type GroupDependencies } from './group-client.ts';
 import type { Messages } from './messages.ts';
-import type { NamedQueue } from './named-queue.ts';
+import type { NamedQueue } from './named-job-types.ts';
 import type { CancelPrefixOptions, Job, Queues } from './queues.ts';
 
 const sendUsage: MethodUsage<Partial<SendAndWaitOptions>> = {

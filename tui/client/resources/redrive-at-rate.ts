@@ -1,4 +1,4 @@
-import { callOptions, knownOptions, type MethodUsage } from '../known-options.ts';
+import { callOptions, knownOptions, type MethodUsage } from '../unknown-option-checks.ts';
 import { sleep } from '../transport/timers.ts';
 import { type IdPage, matchPages, type PageRequest } from './group-matches.ts';
 import type { Groups } from './groups.ts';

@@ -8,7 +8,7 @@ import type {
 } from '../../../proto/http/schedules.ts';
 import { missingNameError } from '../chasqui-error.ts';
 import { canonicalMessage } from '../definitions/schedule-message.ts';
-import { refuseUnknownOptions } from '../known-options.ts';
+import { refuseUnknownOptions } from '../unknown-option-checks.ts';
 import { encodeJson } from '../send/encode-json.ts';
 import { encodeMessage, type OutgoingMessage } from '../send/outgoing-message.ts';
 import { payloadField } from '../send/send-body.ts';

@@ -1,7 +1,7 @@
 import { type NotHeldReason, notHeldReasons } from '../../../proto/holds.ts';
 import type { SettleRequest, SettleResults } from '../../../proto/http/messages.ts';
 import { ChasquiError, type Issue } from '../chasqui-error.ts';
-import { warnOnce } from '../known-options.ts';
+import { warnOnce } from '../unknown-option-checks.ts';
 
 const isUnknownHold = ({ path, message }: Issue): boolean =>
   path.endsWith('/hold') && message === 'is not a known field';

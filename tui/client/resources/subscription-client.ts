@@ -4,7 +4,7 @@ import type {
   Subscription,
   SubscriptionStart,
 } from '../../../proto/http/subscriptions.ts';
-import { refuseUnknownOptions } from '../known-options.ts';
+import { refuseUnknownOptions } from '../unknown-option-checks.ts';
 import type { FeedMessage, FeedOptions, OpenFeed } from '../receive/follow-feed.ts';
 import type { PayloadValidator } from '../receive/payload-schema.ts';
 import type { CallOptions } from '../transport/transport.ts';

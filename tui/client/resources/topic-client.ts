@@ -16,12 +16,12 @@ import {
   type MethodUsage,
   refuseUnknownOptions,
   warnOnce,
-} from '../known-options.ts';
+} from '../unknown-option-checks.ts';
 import type { FeedMessage, FeedOptions, OpenFeed } from '../receive/follow-feed.ts';
 import type { PayloadValidator } from '../receive/payload-schema.ts';
 import { PublishedMessage } from '../receive/published-message.ts';
 import { isMessageField, type OutgoingMessage } from '../send/outgoing-message.ts';
-import { type SendOne, sendAll } from '../send/send-call.ts';
+import { type SendOne, sendAll } from '../send/buffer-messages.ts';
 import type { Sender } from '../send/sender.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import { removeTopicOptions, type Topics } from './topics.ts';

@@ -15,7 +15,7 @@ import type {
   UserPage,
   UserPatch,
 } from '../../../proto/http/users.ts';
-import { refuseUnknownOptions } from '../known-options.ts';
+import { refuseUnknownOptions } from '../unknown-option-checks.ts';
 import { encodeJson } from '../send/encode-json.ts';
 import { RestCalls } from '../transport/authorized-calls.ts';
 import { tokensOf } from '../transport/token-source.ts';

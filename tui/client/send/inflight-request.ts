@@ -1,4 +1,4 @@
-import type { LightAbortController } from '../transport/aborter.ts';
+import type { LightAbortController } from '../transport/light-abort-controller.ts';
 import type { PendingMessage } from './pending-message.ts';
 
 /**

@@ -4,7 +4,7 @@ import { messagePaths } from '../../../proto/http/paths.ts';
 import { limits } from '../../../proto/limits.ts';
 import { randomId } from '../../../proto/shared/bytes.ts';
 import { ChasquiError, closedError, errorOfItem } from '../chasqui-error.ts';
-import { knownOptions, type MethodUsage } from '../known-options.ts';
+import { knownOptions, type MethodUsage } from '../unknown-option-checks.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
 import { RetryBudget, type RetryBudgetOptions } from '../transport/retry-budget.ts';
 import { atEndOfTick, callAfter, onAbort } from '../transport/timers.ts';

@@ -32,7 +32,7 @@
 // fetches the topic again.
 //
 // A lane is one line, so a partition without a leader would hold up the sends to all others.
-// `send-lanes.ts` therefore moves the waiting messages of other partitions to lanes of their own,
+// `send-lane-router.ts` therefore moves the waiting messages of other partitions to lanes of their own,
 // once a request has been open for a second.
 
 import type { Cluster } from '../../../proto/http/cluster.ts';
@@ -43,7 +43,7 @@ import { digestOfNumbered } from '../../../proto/log/message-digest.ts';
 import { randomId } from '../../../proto/shared/bytes.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { ChasquiError, errorOfItem } from '../chasqui-error.ts';
-import { LightAbortController, toAbortSignal } from '../transport/aborter.ts';
+import { LightAbortController, toAbortSignal } from '../transport/light-abort-controller.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
 import { type Backoff, backoffMs, duringFailover } from '../transport/backoff.ts';
 import type { MessageResponse } from '../transport/message-call.ts';
@@ -79,7 +79,7 @@ import {
   suggestsOverload,
   unknownOutcomeError,
   waitedTooLongError,
-} from './send-errors.ts';
+} from './send-retry-rules.ts';
 
 export type LaneTransport = Pick<AuthorizedCalls, 'carry' | 'refusedBy'>;
 

@@ -7,7 +7,7 @@ import { ChasquiError, closedError, missingNameError } from '../chasqui-error.ts
 import { traceHeaders } from '../tracing.ts';
 import { callAfter, onAbort } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
-import { behindCancel, DedupIdCancelOrder, type SendTurn } from './dedup-id-order.ts';
+import { behindCancel, DedupIdCancelOrder, type SendTurn } from './dedup-id-cancel-order.ts';
 import {
   type EncodedMessage,
   encodeMessage,
@@ -21,9 +21,9 @@ import {
   type SendCallOptions,
 } from './pending-send-calls.ts';
 import { type PendingCancel, PrefixCancelOrder } from './prefix-cancel-order.ts';
-import { waitedTooLongError } from './send-errors.ts';
+import { waitedTooLongError } from './send-retry-rules.ts';
 import type { LaneTransport } from './send-lane.ts';
-import { SendLaneRouter, type SendLaneRouterOptions } from './send-lanes.ts';
+import { SendLaneRouter, type SendLaneRouterOptions } from './send-lane-router.ts';
 import { msUntil } from './wait-for-earlier-calls.ts';
 
 export interface SenderOptions extends Omit<SendLaneRouterOptions, 'onDone'> {

@@ -1,7 +1,7 @@
 import type { Dispatcher } from 'undici/index.js';
 import { joinBytes } from '../../../proto/shared/bytes.ts';
 import type { ConnectionPool, PoolRequest } from '../connections/connection-pool.ts';
-import type { AbortSignalLike } from './aborter.ts';
+import type { AbortSignalLike } from './light-abort-controller.ts';
 import { callAfter, onAbort } from './timers.ts';
 
 export interface HttpRequest extends PoolRequest {

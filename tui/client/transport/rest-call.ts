@@ -1,6 +1,6 @@
-import { callOptions } from '../known-options.ts';
+import { callOptions } from '../unknown-option-checks.ts';
 import type { PartitionRef } from '../nodes/known-leaders.ts';
-import type { AbortSignalLike } from './aborter.ts';
+import type { AbortSignalLike } from './light-abort-controller.ts';
 
 export interface CallOptions {
   /** Cancels the call. It then rejects with the signal's reason. */

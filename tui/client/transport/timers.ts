@@ -1,4 +1,4 @@
-import { type AbortSignalLike, LightAbortController } from './aborter.ts';
+import { type AbortSignalLike, LightAbortController } from './light-abort-controller.ts';
 
 /** The longest time that `setTimeout` takes, 24.8 days. It fires at once for a longer one. */
 const longestMs = 2 ** 31 - 1;

@@ -5,7 +5,7 @@
 //
 //     call      30 s   `timeoutMs`: all attempts, and the retry delays between them
 //     attempt   10 s   one request to one node, so a call has time for three nodes
-//     connect    3 s   an unreachable node costs only a part of an attempt (`connectors.ts`)
+//     connect    3 s   an unreachable node costs only a part of an attempt (`adaptive-timeout-connectors.ts`)
 //     silence    2 s   1 s without a response, then 1 s for a probe (`node-health.ts`)
 //     sweep   250 ms   a faster send or socket call never needs a timer of its own
 //
@@ -15,7 +15,7 @@
 //
 // One second separates a fast node from a suspect one. After it, the node is probed, a timeout
 // counts against the node and its socket, and sends to other partitions leave a stalled lane
-// (`send-lanes.ts`). A node that responds to its probe is only slow, and keeps the call.
+// (`send-lane-router.ts`). A node that responds to its probe is only slow, and keeps the call.
 //
 // A dead node must be left quickly. The call goes to the next node at once, and waits only when it
 // has tried all: from 50 ms to 5 s, or to 2 s during an election (`backoff.ts`). Other calls avoid
@@ -31,7 +31,7 @@
 // list of nodes, and end polls and sockets that are no longer needed.
 import type { Cluster } from '../../../proto/http/cluster.ts';
 import { ChasquiError, closedError } from '../chasqui-error.ts';
-import { warnOnce } from '../known-options.ts';
+import { warnOnce } from '../unknown-option-checks.ts';
 import { awaitProbes, needsProbes } from '../nodes/choose-node.ts';
 import { KnownLeaders } from '../nodes/known-leaders.ts';
 import { type KnownNodes, type LearnedNodes, NodeList } from '../nodes/node-list.ts';

@@ -2,7 +2,7 @@ import { ChasquiError } from '../chasqui-error.ts';
 import { assignable } from '../receive/assignable-getters.ts';
 import type { ReceivedMessage } from '../receive/received-message.ts';
 import { callAfter } from '../transport/timers.ts';
-import { AsyncContextTracker } from './caller-tracker.ts';
+import { AsyncContextTracker } from './async-context-tracker.ts';
 
 /** The reason of a handler's signal. `cancelled` means that the message was deleted. */
 export interface Interruption extends Error {

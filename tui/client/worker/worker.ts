@@ -10,7 +10,7 @@ import { releaseTimeoutMs } from '../resources/group-messages.ts';
 import type { AckOptions } from '../resources/job-results.ts';
 import { invalidFieldError } from '../send/encode-json.ts';
 import { traceJob } from '../tracing.ts';
-import { LightAbortController } from '../transport/aborter.ts';
+import { LightAbortController } from '../transport/light-abort-controller.ts';
 import { type Backoff, backoffMs } from '../transport/backoff.ts';
 import {
   atEndOfTick,

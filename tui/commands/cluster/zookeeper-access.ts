@@ -2,7 +2,7 @@ import { usageError } from '../command-error.ts';
 import type { OptionSet, ValuesOf } from '../option.ts';
 import { clusterOptions, clusterSettings } from '../serve/cluster-options.ts';
 import { fromVariables, nodeVariables, storeOptions } from '../serve/node-options.ts';
-import { type Env, expandHome } from '../serve/node-variables.ts';
+import { type Env, expandHome } from '../serve/env-and-config-file.ts';
 
 const { coordinator, clusterSecretFile } = clusterOptions;
 

@@ -1,6 +1,6 @@
 // Explains the settings of `mosquitto.conf`. Definitions cannot change how nodes listen, so these
 // become notes.
-import type { SkippedItem } from './conversion.ts';
+import type { SkippedItem } from './definitions-converter.ts';
 import type { MosquittoSetting } from './mosquitto-files.ts';
 
 /** The user who stands for clients without a user name. */

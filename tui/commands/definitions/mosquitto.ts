@@ -13,7 +13,7 @@ import {
 } from '../../../proto/shared/text/topics/address-pattern.ts';
 import type { DefinitionSet } from '../../client/client.ts';
 import { type DefinitionItem, type DefinitionKind, itemsOf, keyOf } from '../../client/internal.ts';
-import { DefinitionsConverter, manualGrantText } from './conversion.ts';
+import { DefinitionsConverter, manualGrantText } from './definitions-converter.ts';
 import type { MosquittoFiles, MosquittoLine, MosquittoSetting } from './mosquitto-files.ts';
 import {
   allowsAnonymous,

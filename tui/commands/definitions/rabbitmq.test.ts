@@ -1,8 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { SkippedItem } from './conversion.ts';
+import type { SkippedItem } from './definitions-converter.ts';
 import { fromRabbitMq, isRabbitMq } from './rabbitmq.ts';
-import { grantPatterns } from './rabbitmq-rules.ts';
+import { grantPatterns } from './rabbitmq-policies-and-permissions.ts';
 
 const reasonsOf = (skipped: readonly SkippedItem[]) =>
   skipped.map(({ reason }) => reason).join('\n');

@@ -3,9 +3,14 @@ import type { Permission } from '../../../proto/access-table.ts';
 import { limits } from '../../../proto/limits.ts';
 import { deadChainOf } from '../../../proto/options.ts';
 import { type DefinitionItem, type DefinitionKind, isMapping } from '../../client/internal.ts';
-import { DefinitionsConverter, manualGrantText } from './conversion.ts';
+import { DefinitionsConverter, manualGrantText } from './definitions-converter.ts';
 import { type DeadLetterRoute, deadLetterQueueOf } from './rabbitmq-dead-letters.ts';
-import { grantPatterns, patternOf, policiesFor, queueOptions } from './rabbitmq-rules.ts';
+import {
+  grantPatterns,
+  patternOf,
+  policiesFor,
+  queueOptions,
+} from './rabbitmq-policies-and-permissions.ts';
 
 interface ConvertedItem {
   readonly item: DefinitionItem;

@@ -5,7 +5,7 @@ import { limits } from '../../../proto/limits.ts';
 import { listedCausesMax } from '../../../proto/shared/diagnosis/comparison/failure-causes.ts';
 import { causeIdOf } from '../../../proto/shared/diagnosis/error-pattern.ts';
 import { type Chasqui, connect } from '../../client/client.ts';
-import { commandForms } from '../command-forms.ts';
+import { commandForms } from '../command-form-registry.ts';
 import { type CommandRig, withCommands } from '../test/with-commands.ts';
 
 const smtp = causeIdOf('smtp 421 try later, id 1');

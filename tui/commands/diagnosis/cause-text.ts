@@ -11,14 +11,14 @@ import {
 } from '../../../proto/shared/diagnosis/incidents/affected-groups.ts';
 import type { AffectedGroup, BrokerCause, Reason } from '../../client/client.ts';
 import { totalsText } from '../../operations/diagnosis/broker-causes.ts';
-import { fetchVerdictWithComparison } from '../../operations/diagnosis/compared-verdict.ts';
+import { fetchVerdictWithComparison } from '../../operations/diagnosis/fetch-verdict-with-comparison.ts';
 import {
   adviceOfBroker,
   findCauseInGroup,
   groupNameOf,
   withGroupFindings,
 } from '../../operations/diagnosis/group-findings.ts';
-import { findingAgeText } from '../../text/incident-text.ts';
+import { findingAgeText } from '../../text/past-incident-text.ts';
 import { thousandsText } from '../../text/number-text.ts';
 import { safeText } from '../../text/safe-text.ts';
 import type { CommandContext } from '../command.ts';

@@ -4,9 +4,9 @@ import * as assert from 'uvu/assert';
 import { ChasquiError, connect, type Incident, type WhyOptions } from '../../client/client.ts';
 import { problem, type ScriptedRequest } from '../../client/test/scripted-node.ts';
 import { withCluster } from '../../client/test/with-cluster.ts';
-import { fetchVerdictWithComparison } from '../../operations/diagnosis/compared-verdict.ts';
+import { fetchVerdictWithComparison } from '../../operations/diagnosis/fetch-verdict-with-comparison.ts';
 import { inTimeZone } from '../../screen/test/in-time-zone.ts';
-import { incidentText } from '../../text/incident-text.ts';
+import { incidentText } from '../../text/past-incident-text.ts';
 import { runCommandLine } from '../test/with-commands.ts';
 
 const flood: Incident = {

@@ -11,7 +11,7 @@ import { choice, integer } from '../option.ts';
 import { type TableColumn, table } from '../print/output-view.ts';
 import { searchWithProgress } from '../print/search-progress.ts';
 import type { GroupKind } from './group-kind.ts';
-import { reportOtherMatches } from './other-state-matches.ts';
+import { reportOtherMatches } from './postponed-matches-hint.ts';
 
 const countDefault = 100;
 

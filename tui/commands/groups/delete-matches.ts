@@ -9,7 +9,7 @@ import { ProgressLine } from '../print/progress-line.ts';
 import { printNoMatchAdvice } from '../print/search-progress.ts';
 import { countMatches, requiredSearch } from './count-matches.ts';
 import type { GroupKind } from './group-kind.ts';
-import { warnIneffectiveTerms, withIneffectiveTerms } from './ineffective-terms.ts';
+import { warnIneffectiveTerms, withIneffectiveTerms } from './search-term-warnings.ts';
 
 /**
  * The messages that `delete --search` is for. `args` is the object that its question and its run

@@ -31,7 +31,7 @@ import { needsPermission } from '../resource-commands.ts';
 import { countEachSearch, requiredSearch, requiredSearchOption } from './count-matches.ts';
 import { expiryWarnings } from './expiry-warnings.ts';
 import type { GroupKind } from './group-kind.ts';
-import { withIneffectiveTerms } from './ineffective-terms.ts';
+import { withIneffectiveTerms } from './search-term-warnings.ts';
 
 const rate: Option<string | undefined> = {
   describe: 'Matches run at most at this rate, such as 5/s or 30/m',

@@ -13,7 +13,7 @@ import { printNoMatchAdvice } from '../print/search-progress.ts';
 import { needsPermission } from '../resource-commands.ts';
 import { dedupIdsWarning, warnOfTakenIds } from './dedup-id-warnings.ts';
 import type { GroupKind } from './group-kind.ts';
-import { warnIneffectiveTerms, withIneffectiveTerms } from './ineffective-terms.ts';
+import { warnIneffectiveTerms, withIneffectiveTerms } from './search-term-warnings.ts';
 
 const rate: Option<number | undefined> = {
   describe:

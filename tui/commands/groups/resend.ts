@@ -23,7 +23,7 @@ import type { RefusedItem } from '../print/report-error.ts';
 import { needsPermission } from '../resource-commands.ts';
 import { dedupIdWarning } from './dedup-id-warnings.ts';
 import type { GroupKind } from './group-kind.ts';
-import { fetchDeadLetter } from './manage-commands.ts';
+import { fetchDeadLetter } from './purge-pause-delete-commands.ts';
 import {
   fetchWaitingMessage,
   keptDueTime,
@@ -34,7 +34,7 @@ import {
   removeOriginal,
   replacingFields,
   requireCapacity,
-} from './replace-waiting.ts';
+} from './resend-waiting-message.ts';
 import { warnRetainedPayloads } from './retained-payload-warning.ts';
 
 type OriginalMessage = Omit<MessageStatus, 'groups'>;

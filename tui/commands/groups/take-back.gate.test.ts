@@ -3,7 +3,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { connect, type Handler } from '../../client/client.ts';
-import { commandForms } from '../command-forms.ts';
+import { commandForms } from '../command-form-registry.ts';
 import { withCommands } from '../test/with-commands.ts';
 
 const onTerminal = { terminal: { stdout: true } };

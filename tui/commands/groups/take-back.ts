@@ -10,7 +10,7 @@ import type { RefusedItem } from '../print/report-error.ts';
 import { needsPermission } from '../resource-commands.ts';
 import { canAsk } from '../shell/shell.ts';
 import type { GroupKind } from './group-kind.ts';
-import { fetchShownMessage, refusalOfItem } from './manage-commands.ts';
+import { fetchShownMessage, refusalOfItem } from './purge-pause-delete-commands.ts';
 
 type Taken = TakeBackResult & { readonly id: string; readonly warning: string };
 

@@ -1,4 +1,4 @@
-import { copyHeadersOf, copyIdOf } from '../../../proto/shared/moved-messages.ts';
+import { copyHeadersOf, copyIdOf } from '../../../proto/shared/moved-message-fields.ts';
 import type { CallOptions, Chasqui, Delivery } from '../../client/client.ts';
 import { errorOfItem, payloadBytes } from '../../client/internal.ts';
 import { hasErrorCode } from '../../operations/has-error-code.ts';

@@ -22,7 +22,7 @@ import {
   type ValuesOf,
 } from '../option.ts';
 import { flagsOf, readFlags, typedValues } from '../option-flags.ts';
-import { withHiddenCount } from '../print/hidden-rows.ts';
+import { withHiddenCount } from '../print/hidden-row-count.ts';
 import { details, table, text } from '../print/output-view.ts';
 import { deletedView, ifExistsFlag, ifNotExistsFlag } from '../resource-commands.ts';
 

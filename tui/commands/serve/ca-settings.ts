@@ -3,7 +3,7 @@ import { isDatabaseUrl } from '../../../proto/shared/text/database-url.ts';
 import { brokenPemText, certificatesOf, isPemText } from '../../../proto/shared/text/pem-text.ts';
 import { optionName } from '../../text/option-text.ts';
 import { usageError } from '../command-error.ts';
-import { type Env, expandHome } from './node-variables.ts';
+import { type Env, expandHome } from './env-and-config-file.ts';
 
 /** The variable with the CA of the database server. */
 export const storeCaVariable = 'CHASQUI_NODE_STORE_CA';

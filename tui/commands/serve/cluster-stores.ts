@@ -19,7 +19,7 @@ export async function prepareStores(
   nodes: readonly ServeSettings[],
   { note, signal, shell, common }: CommandContext,
 ): Promise<void> {
-  const { prepareClusterStores } = await import('../../../broker/admin/cluster-stores.ts');
+  const { prepareClusterStores } = await import('../../../broker/admin/prepare-cluster-stores.ts');
   const prepared = prepareClusterStores({
     store,
     nodes,
@@ -44,7 +44,7 @@ export async function prepareStores(
 
 /** Refuses a store that the running cluster does not use. @throws CommandError `data_in_use` */
 export async function refuseOtherClusterStore(store: string, data: string): Promise<void> {
-  const { lastStoreUnless } = await import('../../../broker/admin/stopped-store.ts');
+  const { lastStoreUnless } = await import('../../../broker/admin/open-stopped-store.ts');
   const other = await lastStoreUnless(nodeDatabaseUrl(store, 'n1'), join(data, 'n1'));
   if (other !== undefined) {
     throw new CommandError(
@@ -56,7 +56,7 @@ export async function refuseOtherClusterStore(store: string, data: string): Prom
 
 /** Whether the local cluster of a data directory keeps its messages in SQLite. */
 export async function usesSqlite(data: string): Promise<boolean> {
-  const { lastStoreUnless } = await import('../../../broker/admin/stopped-store.ts');
+  const { lastStoreUnless } = await import('../../../broker/admin/open-stopped-store.ts');
   const first = join(data, 'n1');
   const file = join(first, 'chasqui.db');
   return existsSync(file) && (await lastStoreUnless(`sqlite:${file}`, first)) === undefined;

@@ -24,7 +24,7 @@ import {
   mergeVariables,
   readConfigFile,
   variableName,
-} from './node-variables.ts';
+} from './env-and-config-file.ts';
 import { withStartErrors } from './run-node.ts';
 import { settingFlags, toFields } from './setting-flags.ts';
 
@@ -179,7 +179,7 @@ export async function locateStore(typed: StoreOptions, shellEnv: Env): Promise<S
   if (named !== undefined) {
     return location;
   }
-  const { requireDefaultStore } = await import('../../../broker/admin/stopped-store.ts');
+  const { requireDefaultStore } = await import('../../../broker/admin/open-stopped-store.ts');
   await withStartErrors(requireDefaultStore(location.store, location.data));
   return location;
 }
@@ -189,7 +189,7 @@ export async function locateStore(typed: StoreOptions, shellEnv: Env): Promise<S
  * @throws CommandError `data_in_use`
  */
 export async function refuseOtherStore({ store, data }: StoreLocation): Promise<void> {
-  const { lastStoreUnless } = await import('../../../broker/admin/stopped-store.ts');
+  const { lastStoreUnless } = await import('../../../broker/admin/open-stopped-store.ts');
   const other = await lastStoreUnless(store, data);
   if (other !== undefined) {
     throw new CommandError(

@@ -10,7 +10,7 @@ import {
   nodeSettings,
   nodeVariables,
 } from './node-options.ts';
-import { type Env, variableName } from './node-variables.ts';
+import { type Env, variableName } from './env-and-config-file.ts';
 
 /** One setting of a node. */
 export interface ConfigRow {

@@ -3,7 +3,7 @@ import { flag } from '../option.ts';
 import { text } from '../print/output-view.ts';
 import { advertiseWarning } from './certificate-hosts.ts';
 import { defaultStoreWarning, nodeSettings, nodeVariables } from './node-options.ts';
-import { watchParent } from './parent-process.ts';
+import { watchParent } from './watch-parent-process.ts';
 import { configLine, configRows } from './print-config.ts';
 import { runNode } from './run-node.ts';
 import { withAllSettings } from './setting-flags.ts';

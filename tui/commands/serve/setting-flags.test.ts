@@ -5,7 +5,7 @@ import { optionName } from '../../text/option-text.ts';
 import { serveArguments } from '../up/serve-arguments.ts';
 import { secretVariable } from './cluster-options.ts';
 import { type NodeOptions, nodeOptions, nodeSettings } from './node-options.ts';
-import { variableName } from './node-variables.ts';
+import { variableName } from './env-and-config-file.ts';
 
 const none = Object.fromEntries(
   Object.entries(nodeOptions).map(([key, { absent }]) => [key, absent]),

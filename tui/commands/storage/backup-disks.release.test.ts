@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
-import { backUpStore } from '../../../broker/admin/backups.ts';
+import { backUpStore } from '../../../broker/admin/back-up-store.ts';
 import { databasePackages } from '../../../broker/test/rig/database-nodes.ts';
 import { missingSmallDisk, withSmallDisk } from '../../../broker/test/rig/small-disk.ts';
 import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-directory.ts';

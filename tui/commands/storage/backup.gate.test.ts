@@ -2,7 +2,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withExistingStore } from '../../../broker/admin/stopped-store.ts';
+import { withExistingStore } from '../../../broker/admin/open-stopped-store.ts';
 import { CatalogState } from '../../../broker/core/catalog/catalog-state.ts';
 import { DataPartitionState } from '../../../broker/core/groups/data-partition-state.ts';
 import { PartitionLog } from '../../../broker/core/log/partition-log.ts';

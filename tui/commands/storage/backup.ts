@@ -37,10 +37,10 @@ export const backup = defineCommand({
     ),
   async run({ args, options, context }): Promise<BackedUp> {
     const { data, store } = await locateStore(options, context.shell.env);
-    const { refuseOutdatedStore } = await import('../../../broker/admin/stopped-store.ts');
+    const { refuseOutdatedStore } = await import('../../../broker/admin/open-stopped-store.ts');
     await withStartErrors(refuseOutdatedStore(store, data));
     const file = backupFile(args.file);
-    const { backUpStore } = await import('../../../broker/admin/backups.ts');
+    const { backUpStore } = await import('../../../broker/admin/back-up-store.ts');
     using progress = new ProgressLine(context);
     const onProgress = (done: number, of: number) => progress.show(done, of, file);
     const bytes = await withStartErrors(

@@ -1,4 +1,4 @@
-import type { StoreDescription } from '../../../broker/admin/stopped-store.ts';
+import type { StoreDescription } from '../../../broker/admin/open-stopped-store.ts';
 import { bytesText, countText } from '../../text/number-text.ts';
 import { defineCommand } from '../command.ts';
 import { details, text } from '../print/output-view.ts';
@@ -22,7 +22,7 @@ export const info = defineCommand({
   view: () => text(infoText),
   async run({ options, context }): Promise<Info> {
     const { store } = await prepareStore(options, context.shell.env);
-    const { describeStore } = await import('../../../broker/admin/stopped-store.ts');
+    const { describeStore } = await import('../../../broker/admin/open-stopped-store.ts');
     return { store: withoutPassword(store), ...(await withStartErrors(describeStore(store))) };
   },
 });

@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withExistingStore } from '../../../broker/admin/stopped-store.ts';
+import { withExistingStore } from '../../../broker/admin/open-stopped-store.ts';
 import { startNode } from '../../../broker/main.ts';
 import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-directory.ts';
 import { testNodeSettings } from '../../../broker/test/rig/with-node.ts';

@@ -23,7 +23,7 @@ export const setAside = defineCommand({
     ),
   async run({ options, context }) {
     const { data, store } = await locateStore(options, context.shell.env);
-    const { setStoreAside } = await import('../../../broker/admin/store-files.ts');
+    const { setStoreAside } = await import('../../../broker/admin/set-store-aside.ts');
     const file = await withStartErrors(
       setStoreAside(store, { data, now: new Date(), label: 'aside' }),
     );

@@ -13,7 +13,7 @@ import { nodeOptions } from '../serve/node-options.ts';
 import { canOpenScreen } from '../shell/shell.ts';
 import { isRunning, localContext, ownerLoginOf } from '../up/local-context.ts';
 import { type NodePlan, planNode } from '../up/plan-node.ts';
-import { upWithUi } from '../up/up-on-screen.ts';
+import { upWithUi } from '../up/up-with-ui.ts';
 import { noMouse, openScreen, type ScreenFlags } from './open-screen.ts';
 import { sizeOption, snapshot } from './snapshot.ts';
 import { shownNames, type ViewName, views } from './view-names.ts';

@@ -10,7 +10,7 @@ import {
   nodeVariables,
   type ServeSettings,
 } from '../serve/node-options.ts';
-import { variableName } from '../serve/node-variables.ts';
+import { variableName } from '../serve/env-and-config-file.ts';
 
 /** The settings of the local node that `chasqui up` starts if none is running. */
 export interface NodePlan {

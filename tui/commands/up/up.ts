@@ -10,7 +10,7 @@ import {
   refuseOtherStore,
   storeLocationOf,
 } from '../serve/node-options.ts';
-import { type Env, variableName } from '../serve/node-variables.ts';
+import { type Env, variableName } from '../serve/env-and-config-file.ts';
 import { runNode, type ServingNode } from '../serve/run-node.ts';
 import { withAllSettings } from '../serve/setting-flags.ts';
 import { announceOwnNode, logStartupText, startupText } from '../serve/startup-text.ts';
@@ -23,7 +23,7 @@ import { attachToCluster, upCluster } from './cluster/up-cluster.ts';
 import { contextForUp, saveLocalContext } from './local-context.ts';
 import { findLocalNode } from './local-node.ts';
 import { type NodePlan, planNode, rememberAddress, withFreePort } from './plan-node.ts';
-import { upWithUi } from './up-on-screen.ts';
+import { upWithUi } from './up-with-ui.ts';
 
 export const up = defineCommand({
   name: 'up',

@@ -7,7 +7,7 @@
 import { adviceOf, findingLinesOf } from '../../../proto/shared/diagnosis/advice.ts';
 import type { Advice } from '../../../proto/shared/diagnosis/cause-definition.ts';
 import { missingComparisonText } from '../../../proto/shared/diagnosis/comparison/missing-comparison.ts';
-import { withoutCount } from '../../../proto/shared/diagnosis/comparison/sample-share-text.ts';
+import { withoutCount } from '../../../proto/shared/diagnosis/comparison/sample-proportion-text.ts';
 import type { WaitFinding } from '../../../proto/shared/diagnosis/comparison/wait-findings.ts';
 import { isThrottling } from '../../../proto/shared/diagnosis/error-pattern.ts';
 import {

@@ -7,7 +7,7 @@ import { isWaitReason } from '../../../proto/shared/diagnosis/comparison/missing
 import { isThrottling } from '../../../proto/shared/diagnosis/error-pattern.ts';
 import type { Queue, Reason, Subscription } from '../../client/client.ts';
 import type { FormValues } from '../../commands/command-form.ts';
-import { type GroupName, groupClient } from '../messages/message.ts';
+import { type GroupName, groupClient } from '../messages/message-model.ts';
 import { postponeAction } from '../messages/postpone-actions.ts';
 import type { ScreenAction } from '../page.ts';
 import { commandAction, runCommandForm } from '../run-command-form.ts';

@@ -19,9 +19,9 @@ import {
   withNodeCauses,
 } from '../../operations/diagnosis/current-incidents.ts';
 import { hasErrorCode } from '../../operations/has-error-code.ts';
-import type { PollCall, PollOptions, PollResult } from '../polls.ts';
+import type { PollCall, PollOptions, PollResult } from '../data-poller.ts';
 import type { Screen } from '../screen.ts';
-import { type ListedGroup, nounOf } from '../views/queues/queues.ts';
+import { type ListedGroup, nounOf } from '../views/queues/queues-and-subscriptions.ts';
 import { fetchWindow, nounLabels } from '../views/resource-page.ts';
 import { incidentStyle, troublesIn, worstFirst } from './verdict-style.ts';
 

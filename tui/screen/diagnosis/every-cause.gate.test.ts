@@ -19,7 +19,7 @@ import {
   shortSentenceOf,
 } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import { type Chasqui, connect } from '../../client/client.ts';
-import { commandForms } from '../../commands/command-forms.ts';
+import { commandForms } from '../../commands/command-form-registry.ts';
 import { type CommandRig, withCommands } from '../../commands/test/with-commands.ts';
 import { lineText } from '../terminal/styled-line.ts';
 import { detailsOf, TestScreen } from '../test/with-screen.ts';

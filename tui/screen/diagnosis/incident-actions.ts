@@ -15,10 +15,14 @@ import { commaCountText, thousandsText } from '../../text/number-text.ts';
 import { openDeadLetters } from '../messages/dead-letters.ts';
 import { redriveMany } from '../messages/repair-actions.ts';
 import type { ScreenAction } from '../page.ts';
-import type { PollCall, PollResult } from '../polls.ts';
+import type { PollCall, PollResult } from '../data-poller.ts';
 import { type CommandUse, commandAction } from '../run-command-form.ts';
 import type { Screen } from '../screen.ts';
-import { fetchGroup, groupActions, type ListedGroup } from '../views/queues/queues.ts';
+import {
+  fetchGroup,
+  groupActions,
+  type ListedGroup,
+} from '../views/queues/queues-and-subscriptions.ts';
 import { showResource } from '../views/resource-page.ts';
 import { burstRefusal } from './advised-actions.ts';
 import { isClusterCause } from './current-incidents.ts';

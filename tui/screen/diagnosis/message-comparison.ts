@@ -5,9 +5,9 @@ import {
   withoutComparison,
 } from '../../../proto/shared/diagnosis/comparison/missing-comparison.ts';
 import type { Reason } from '../../client/client.ts';
-import { comparisonStateAfter } from '../../operations/diagnosis/compared-verdict.ts';
-import { type GroupName, groupClient } from '../messages/message.ts';
-import type { PollCall, PollResult } from '../polls.ts';
+import { comparisonStateAfter } from '../../operations/diagnosis/fetch-verdict-with-comparison.ts';
+import { type GroupName, groupClient } from '../messages/message-model.ts';
+import type { PollCall, PollResult } from '../data-poller.ts';
 import type { Screen } from '../screen.ts';
 import { troublesIn } from './verdict-style.ts';
 

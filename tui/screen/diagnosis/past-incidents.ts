@@ -8,7 +8,7 @@ import {
   incidentText,
   lastIncidentText,
   noIncidentText,
-} from '../../text/incident-text.ts';
+} from '../../text/past-incident-text.ts';
 import {
   clockText,
   commaCountText,
@@ -19,9 +19,9 @@ import { keysOf } from '../key-bindings.ts';
 import { type ListColumn, nameColumn } from '../lists/columns.ts';
 import { List } from '../lists/list.ts';
 import { TextPane } from '../lists/text-pane.ts';
-import { type GroupName, groupClient } from '../messages/message.ts';
+import { type GroupName, groupClient } from '../messages/message-model.ts';
 import { type Page, type PlacedPane, placePanes, type ScreenAction } from '../page.ts';
-import type { PollCall, PollResult } from '../polls.ts';
+import type { PollCall, PollResult } from '../data-poller.ts';
 import type { Screen } from '../screen.ts';
 import { type Area, splitRows } from '../terminal/box.ts';
 import { type Line, paragraph, span } from '../terminal/styled-line.ts';

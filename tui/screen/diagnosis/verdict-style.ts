@@ -11,7 +11,7 @@ import {
 } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import type { CurrentIncident, Queue, Subscription } from '../../client/client.ts';
 import type { KeyMeaning } from '../key-bindings.ts';
-import { isLeaderless } from '../messages/message.ts';
+import { isLeaderless } from '../messages/message-model.ts';
 import { type Line, span } from '../terminal/styled-line.ts';
 import { wrapWords } from '../terminal/text-width.ts';
 import type { StyleToken } from '../terminal/theme.ts';

@@ -5,7 +5,7 @@ import { type Page, placePanes } from '../page.ts';
 import type { Screen } from '../screen.ts';
 import { splitRows } from '../terminal/box.ts';
 import { paragraph, span } from '../terminal/styled-line.ts';
-import { type LogEntry, toneSigns } from '../user-activity.ts';
+import { type LogEntry, toneSigns } from '../status-log-and-jobs.ts';
 
 /** Opens `@`: the user's actions as shell commands. */
 export function openActivityLog(screen: Screen): void {

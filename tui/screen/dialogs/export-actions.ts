@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
-import { openPrompt } from '../lists/search.ts';
+import { openPrompt } from '../lists/search-and-prompt.ts';
 import { TextPane } from '../lists/text-pane.ts';
 import { pageOf, type ScreenAction } from '../page.ts';
 import type { Screen } from '../screen.ts';

@@ -4,7 +4,7 @@ import { isJson } from '../../text/payload-text.ts';
 import { addConnectionFlags } from '../../text/suggested-commands.ts';
 import { errorText } from '../broker-connection.ts';
 import type { Page, Pane, ScreenAction } from '../page.ts';
-import type { PollResult } from '../polls.ts';
+import type { PollResult } from '../data-poller.ts';
 import type { Screen } from '../screen.ts';
 import { type Area, type Box, centered, clamp, type Size } from '../terminal/box.ts';
 import { editInEditor } from '../terminal/external-programs.ts';
@@ -28,7 +28,7 @@ import {
 } from '../terminal/text-field.ts';
 import { fitText, truncateName, wrapText } from '../terminal/text-width.ts';
 import type { PayloadHistoryCursor } from './payload-history.ts';
-import { questionArea, questionWidth } from './question.ts';
+import { questionArea, questionWidth } from './question-dialog.ts';
 
 export interface FormField extends CommandField {
   /** Returns a fixed text that is shown before the typed text, and cannot be edited. */

@@ -1,8 +1,8 @@
 // The two dialogs that find an action by typing: the palette (`:`) and the help (`?`).
-import { type CommandFormName, commandForms } from '../../commands/command-forms.ts';
+import { type CommandFormName, commandForms } from '../../commands/command-form-registry.ts';
 import { keysOf, keyTable, noEffectText } from '../key-bindings.ts';
 import { type ListColumn, tableLines } from '../lists/columns.ts';
-import { addToHistory, compileSearch } from '../lists/search.ts';
+import { addToHistory, compileSearch } from '../lists/search-and-prompt.ts';
 import { TextPane } from '../lists/text-pane.ts';
 import { moveActions, type Pane, type ScreenAction } from '../page.ts';
 import { commandAction, optionActions } from '../run-command-form.ts';
@@ -25,7 +25,7 @@ import {
   oneLine,
   textFieldOf,
 } from '../terminal/text-field.ts';
-import { formCommands, synonymsOf, viewCommandActions } from './command-names.ts';
+import { formCommands, synonymsOf, viewCommandActions } from './palette-commands.ts';
 import { keyOverview } from './key-overview.ts';
 
 interface FinderEntry {

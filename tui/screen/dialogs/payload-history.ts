@@ -1,6 +1,6 @@
 // The payloads that a login has sent, for the send form. They are never written to disk.
 import { sumOf } from '../../../proto/shared/sum.ts';
-import { addToHistory } from '../lists/search.ts';
+import { addToHistory } from '../lists/search-and-prompt.ts';
 
 const bytesMax = 8 * 1024 * 1024;
 

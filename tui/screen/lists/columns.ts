@@ -3,7 +3,7 @@ import { shortNumberText, shortRateText, thousandsText } from '../../text/number
 import { fitLine, type Line, span } from '../terminal/styled-line.ts';
 import { fitText, textWidth, truncateName, truncateText } from '../terminal/text-width.ts';
 import type { StyleToken } from '../terminal/theme.ts';
-import { underlineMatches } from './search.ts';
+import { underlineMatches } from './search-and-prompt.ts';
 
 /** A column of a list. It is as wide as the widest cell that the list has shown. */
 export interface ListColumn<Row> {

@@ -1,10 +1,10 @@
-import type { ListWindow } from '../../operations/lists-and-totals.ts';
+import type { ListWindow } from '../../operations/fetch-resource-overview.ts';
 import type { HiddenCount } from '../../text/hidden-count-text.ts';
 import { thousandsText } from '../../text/number-text.ts';
 import { errorText } from '../broker-connection.ts';
-import { askQuestion } from '../dialogs/question.ts';
+import { askQuestion } from '../dialogs/question-dialog.ts';
 import { moveActions, type Pane, reactionMs, type ScreenAction } from '../page.ts';
-import type { PollCall, PollResult } from '../polls.ts';
+import type { PollCall, PollResult } from '../data-poller.ts';
 import type { Screen } from '../screen.ts';
 import { type Box, clamp, type Size } from '../terminal/box.ts';
 import {
@@ -20,7 +20,7 @@ import type { StyleToken } from '../terminal/theme.ts';
 import { type ListColumn, tableLines, zeroSign } from './columns.ts';
 import { emptyListLines } from './empty-list.ts';
 import { MarkedRows } from './marked-rows.ts';
-import { compileSearch, openPrompt, underlineMatches } from './search.ts';
+import { compileSearch, openPrompt, underlineMatches } from './search-and-prompt.ts';
 
 export interface RowsQuery {
   readonly search: string;

@@ -5,7 +5,7 @@ import type { ScreenAction } from '../page.ts';
 import { justify, type Line, lineWidth, span } from '../terminal/styled-line.ts';
 import { truncateText } from '../terminal/text-width.ts';
 import { notSearchedText, otherSearchText } from './decoded-search-guard.ts';
-import type { ShownMessage } from './message.ts';
+import type { ShownMessage } from './message-model.ts';
 import { fieldColumn, type MessageColumn } from './payload-columns.ts';
 import {
   contentOf,

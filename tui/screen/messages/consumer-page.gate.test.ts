@@ -2,10 +2,10 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { type Chasqui, connect } from '../../client/client.ts';
-import { fetchListWindow } from '../../operations/lists-and-totals.ts';
+import { fetchListWindow } from '../../operations/fetch-resource-overview.ts';
 import type { Screen } from '../screen.ts';
 import { TestScreen, withScreen } from '../test/with-screen.ts';
-import { groupActions, queuesView } from '../views/queues/queues.ts';
+import { groupActions, queuesView } from '../views/queues/queues-and-subscriptions.ts';
 import { givenQueue, orders } from './test/queue-fixtures.ts';
 
 const withOrders = (count: number, body: Parameters<typeof withScreen>[1]) =>

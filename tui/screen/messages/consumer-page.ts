@@ -6,13 +6,13 @@ import { hasErrorCode } from '../../operations/has-error-code.ts';
 import { commaCountText, thousandsText } from '../../text/number-text.ts';
 import { formatCommand } from '../../text/suggested-commands.ts';
 import { errorText } from '../broker-connection.ts';
-import { askQuestion, cancelChoice, protectedText } from '../dialogs/question.ts';
+import { askQuestion, cancelChoice, protectedText } from '../dialogs/question-dialog.ts';
 import type { KeyMeaning } from '../key-bindings.ts';
 import type { ScreenAction } from '../page.ts';
 import type { Screen } from '../screen.ts';
 import { span } from '../terminal/styled-line.ts';
 import { type HeldLeases, heldLeasesOf } from './held-leases.ts';
-import type { GroupName, ShownMessage } from './message.ts';
+import type { GroupName, ShownMessage } from './message-model.ts';
 import { MessageList, messageColumns } from './message-list.ts';
 
 /** The most messages that wait for the user's ack. */

@@ -1,6 +1,6 @@
 import { type ErrorGroup, groupByCause } from '../../../proto/shared/diagnosis/error-pattern.ts';
 import { errorPhrase } from '../../../proto/shared/diagnosis/format-text.ts';
-import { listedByName } from '../../commands/command-forms.ts';
+import { listedByName } from '../../commands/command-form-registry.ts';
 import { deadReasonText } from '../../text/message-event-text.ts';
 import { commaCountText, thousandsText } from '../../text/number-text.ts';
 import type { Page, PlacedPane, ScreenAction } from '../page.ts';
@@ -8,7 +8,7 @@ import type { CommandUse } from '../run-command-form.ts';
 import type { Screen } from '../screen.ts';
 import { type Area, type Box, clamp, type Size, splitRows } from '../terminal/box.ts';
 import { clickable, span } from '../terminal/styled-line.ts';
-import { errorOf, type GroupName, groupClient, type ShownMessage } from './message.ts';
+import { errorOf, type GroupName, groupClient, type ShownMessage } from './message-model.ts';
 import { MessageList, messageColumns } from './message-list.ts';
 import { loadedMax, MessageLoader } from './message-loader.ts';
 import {

@@ -7,7 +7,7 @@ import { formField, openForm } from '../dialogs/form.ts';
 import type { ScreenAction } from '../page.ts';
 import type { Screen } from '../screen.ts';
 import { type DecodingCache, scopesOf } from './decoding-cache.ts';
-import type { ShownMessage } from './message.ts';
+import type { ShownMessage } from './message-model.ts';
 import { contentOf, decodedOf, formatsOf } from './payload-rendering.ts';
 
 const formatFields = [

@@ -5,7 +5,7 @@ import type { Chasqui } from '../../client/client.ts';
 import { orderProto, samples } from '../../payloads/test/samples.ts';
 import { withScreen } from '../test/with-screen.ts';
 import { DecodingCache } from './decoding-cache.ts';
-import type { ShownMessage } from './message.ts';
+import type { ShownMessage } from './message-model.ts';
 import { hasFields, isBinary } from './payload-rendering.ts';
 import { givenDeadLetters, givenQueue, readyAndDead } from './test/queue-fixtures.ts';
 

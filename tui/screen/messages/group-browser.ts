@@ -2,7 +2,7 @@ import type { BrowseState, Queue, Subscription } from '../../client/client.ts';
 import { commaCountText, thousandsText, zoneSuffix } from '../../text/number-text.ts';
 import { advisedPostpone, advisedRetry } from '../diagnosis/advised-actions.ts';
 import { countToken } from '../diagnosis/verdict-style.ts';
-import { askIfProtected } from '../dialogs/question.ts';
+import { askIfProtected } from '../dialogs/question-dialog.ts';
 import type { ScreenAction } from '../page.ts';
 import { commandAction } from '../run-command-form.ts';
 import type { Screen } from '../screen.ts';
@@ -16,7 +16,7 @@ import {
   groupClient,
   isLeaderless,
   type ShownMessage,
-} from './message.ts';
+} from './message-model.ts';
 import { preciseTime } from './message-history.ts';
 import { MessageList, messageColumns, messageTabs, type ParentList } from './message-list.ts';
 import { MessageLoader } from './message-loader.ts';

@@ -14,7 +14,7 @@ import {
   type ShownMessage,
   toMessage,
   withDecoding,
-} from './message.ts';
+} from './message-model.ts';
 import { summaryOf } from './payload-rendering.ts';
 
 /** The screen's name in the list of consumers. */

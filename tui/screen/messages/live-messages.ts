@@ -1,7 +1,7 @@
 import type { Queue, Subscription } from '../../client/client.ts';
 import { sleep } from '../../client/internal.ts';
 import { hasErrorCode } from '../../operations/has-error-code.ts';
-import type { PollResult } from '../polls.ts';
+import type { PollResult } from '../data-poller.ts';
 import type { Screen } from '../screen.ts';
 import {
   type GroupName,
@@ -9,7 +9,7 @@ import {
   messageMatcher,
   type ShownMessage,
   toMessage,
-} from './message.ts';
+} from './message-model.ts';
 
 const rowsMax = 100;
 /**

@@ -17,11 +17,11 @@ import {
 } from '../../text/number-text.ts';
 import { stateWord } from '../../text/postponement-text.ts';
 import { errorText } from '../broker-connection.ts';
-import type { PollCall } from '../polls.ts';
+import type { PollCall } from '../data-poller.ts';
 import type { Screen } from '../screen.ts';
 import { hangingIndent } from '../terminal/labelled-values.ts';
 import { type Line, span } from '../terminal/styled-line.ts';
-import { attemptsOf, type ShownMessage } from './message.ts';
+import { attemptsOf, type ShownMessage } from './message-model.ts';
 
 /** A message's state and history in one queue or subscription. */
 type Delivery = MessageStatus['groups'][number];

@@ -12,9 +12,9 @@ import {
 } from '../../text/number-text.ts';
 import { countCell, type ListColumn } from '../lists/columns.ts';
 import { List, type ListSpec } from '../lists/list.ts';
-import { underlineMatches } from '../lists/search.ts';
+import { underlineMatches } from '../lists/search-and-prompt.ts';
 import { type Pane, type PlacedPane, placePanes, type ScreenAction } from '../page.ts';
-import type { PollResult } from '../polls.ts';
+import type { PollResult } from '../data-poller.ts';
 import type { Screen } from '../screen.ts';
 import { type Area, type Box, type Size, splitColumns } from '../terminal/box.ts';
 import { clickable, type Line, lineText, lineWidth, span } from '../terminal/styled-line.ts';
@@ -22,7 +22,13 @@ import type { StyleToken } from '../terminal/theme.ts';
 import { ColumnSelector } from './column-selector.ts';
 import { decodeActions } from './decode-action.ts';
 import { refusalOfSearch } from './decoded-search-guard.ts';
-import { attemptsOf, errorOf, keyOrderText, type ShownMessage, withDecoding } from './message.ts';
+import {
+  attemptsOf,
+  errorOf,
+  keyOrderText,
+  type ShownMessage,
+  withDecoding,
+} from './message-model.ts';
 import { historyLines } from './message-history.ts';
 import {
   type MessageActions,
@@ -40,7 +46,7 @@ import {
   loadedRows,
   markedRows,
   type SavableMessageSet,
-} from './save-selections.ts';
+} from './savable-message-sets.ts';
 import { SearchFieldResolver } from './search-field-resolver.ts';
 
 /** The list of queues, subscriptions or topics whose selected row has the messages. */

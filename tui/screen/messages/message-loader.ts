@@ -2,9 +2,9 @@ import { limits } from '../../../proto/limits.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import type { CallOptions } from '../../client/client.ts';
 import { thousandsText } from '../../text/number-text.ts';
-import type { PollResult } from '../polls.ts';
+import type { PollResult } from '../data-poller.ts';
 import type { Screen } from '../screen.ts';
-import { type ShownMessage, toMessage } from './message.ts';
+import { type ShownMessage, toMessage } from './message-model.ts';
 
 /** The most messages, and payload bytes, that one list loads. A search finds the others. */
 export const loadedMax = 2_000;

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { lineText, lineWidth } from '../terminal/styled-line.ts';
-import type { ShownMessage } from './message.ts';
+import type { ShownMessage } from './message-model.ts';
 import { PayloadColumns } from './payload-columns.ts';
 import { summaryLine, summaryOf } from './payload-rendering.ts';
 

@@ -1,7 +1,7 @@
 import { searchTerm } from '../../../proto/shared/text/search/search-term.ts';
 import type { ListColumn } from '../lists/columns.ts';
 import { textWidth } from '../terminal/text-width.ts';
-import type { ShownMessage } from './message.ts';
+import type { ShownMessage } from './message-model.ts';
 import {
   decodedRowOf,
   fieldsOf,

@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { celeryMessage } from '../../../broker/test/rig/celery-message.ts';
 import { payloadSummary } from '../../text/payload-text.ts';
 import { lineText } from '../terminal/styled-line.ts';
-import type { ShownMessage } from './message.ts';
+import type { ShownMessage } from './message-model.ts';
 import { fieldColumn } from './payload-columns.ts';
 import { fieldsOf, formatsOf, payloadLines, previewLines } from './payload-rendering.ts';
 

@@ -17,7 +17,7 @@ import {
 import { truncateText, wrapText, wrapWords } from '../terminal/text-width.ts';
 import type { StyleToken } from '../terminal/theme.ts';
 import { type DecodedRow, pendingRow } from './decoding-cache.ts';
-import type { ShownMessage } from './message.ts';
+import type { ShownMessage } from './message-model.ts';
 
 type PlainFormat = 'JSON' | 'JSON from base64' | 'text' | 'bytes';
 export type PayloadFormat = PlainFormat | 'decoded';

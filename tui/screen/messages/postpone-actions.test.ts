@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Chasqui } from '../../client/client.ts';
-import { commandForms } from '../../commands/command-forms.ts';
+import { commandForms } from '../../commands/command-form-registry.ts';
 import { offeredValues } from '../diagnosis/advised-actions.ts';
 import { withScreen } from '../test/with-screen.ts';
 

@@ -5,7 +5,7 @@ import { ruleText } from '../../text/postponement-text.ts';
 import type { ScreenAction } from '../page.ts';
 import { commandAction } from '../run-command-form.ts';
 import type { Screen } from '../screen.ts';
-import { type GroupName, groupClient } from './message.ts';
+import { type GroupName, groupClient } from './message-model.ts';
 
 /** The action that opens the form of `postpone`. It suggests the `values`. */
 export function postponeAction(

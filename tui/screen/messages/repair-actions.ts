@@ -1,14 +1,18 @@
 // The actions that redrive, resend and delete messages.
 
 import type { FormValues } from '../../commands/command-form.ts';
-import { commandForms, messageValues, publishTimeName } from '../../commands/command-forms.ts';
+import {
+  commandForms,
+  messageValues,
+  publishTimeName,
+} from '../../commands/command-form-registry.ts';
 import { ineffectiveTermsText } from '../../operations/messages/ineffective-search-terms.ts';
 import { commaCountText } from '../../text/number-text.ts';
 import { hiddenReceiversText } from '../../text/routing-text.ts';
 import type { ScreenAction } from '../page.ts';
 import { type CommandUse, commandAction, runCommandForm } from '../run-command-form.ts';
 import type { Screen } from '../screen.ts';
-import type { GroupName, ShownMessage } from './message.ts';
+import type { GroupName, ShownMessage } from './message-model.ts';
 import { isBinary } from './payload-rendering.ts';
 
 type NamedMessage = Pick<ShownMessage, 'id' | 'publishedAt'>;

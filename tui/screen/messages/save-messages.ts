@@ -6,9 +6,9 @@ import { commaCountText } from '../../text/number-text.ts';
 import { errorText } from '../broker-connection.ts';
 import { formField, openForm } from '../dialogs/form.ts';
 import type { Screen } from '../screen.ts';
-import type { BackgroundJob } from '../user-activity.ts';
-import { checkNewFile, writePrivateFile } from './private-file.ts';
-import type { SavableMessageSet } from './save-selections.ts';
+import type { BackgroundJob } from '../status-log-and-jobs.ts';
+import { checkNewFile, writePrivateFile } from './write-private-file.ts';
+import type { SavableMessageSet } from './savable-message-sets.ts';
 import {
   createSaveState,
   refuseWhileSaving,

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { ShownMessage } from './message.ts';
+import type { ShownMessage } from './message-model.ts';
 import { SearchFieldResolver } from './search-field-resolver.ts';
 
 const payload = {

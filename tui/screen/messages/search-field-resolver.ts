@@ -1,7 +1,7 @@
 import { guessJsonTerm, jsonField } from '../../../proto/shared/text/search/search-term.ts';
 import { type Line, span } from '../terminal/styled-line.ts';
 import { notSearchedText, searchesPayloads, withNegationsRefused } from './decoded-search-guard.ts';
-import type { ShownMessage } from './message.ts';
+import type { ShownMessage } from './message-model.ts';
 import { fieldsOf, isEncoded, jsonFieldsOf } from './payload-rendering.ts';
 
 const fieldsMax = 200;

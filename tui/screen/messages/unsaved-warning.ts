@@ -5,7 +5,7 @@ import type { Matches } from '../../client/client.ts';
 import type { FormValues } from '../../commands/command-form.ts';
 import { commaCountText } from '../../text/number-text.ts';
 import type { Screen } from '../screen.ts';
-import { groupClient } from './message.ts';
+import { groupClient } from './message-model.ts';
 
 export interface SaveRecord {
   /** The name of the queue, subscription or topic. */

@@ -1,4 +1,4 @@
-import type { ScreenFrame } from '../frame.ts';
+import type { ScreenFrame } from '../draw-frame.ts';
 
 /** The time that a frame waits for a newer one. */
 const frameWaitMs = {

@@ -1,6 +1,6 @@
 import { type Instance, render, Text, useApp, useIsScreenReaderEnabled } from 'ink';
 import { useRef } from 'react';
-import type { ScreenFrame } from '../frame.ts';
+import type { ScreenFrame } from '../draw-frame.ts';
 import { FullScreen } from './components/full-screen.tsx';
 import { TerminalStyleContext } from './components/row.tsx';
 import { detectTerminalStyle, type TerminalStyle } from './terminal-style.ts';

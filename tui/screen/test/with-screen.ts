@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import type { Chasqui } from '../../client/client.ts';
 import { type NodeUnderTest, withNodeAndClient } from '../../client/test/with-node.ts';
-import type { ScreenFrame } from '../frame.ts';
+import type { ScreenFrame } from '../draw-frame.ts';
 import { reactionMs } from '../page.ts';
 import type { Screen, ScreenOptions, ScreenView } from '../screen.ts';
 import { ScreenSession } from '../screen-session.ts';

@@ -9,17 +9,17 @@ import {
   fetchListWindow,
   type ListedByNoun,
   type ListWindow,
-} from '../../operations/lists-and-totals.ts';
+} from '../../operations/fetch-resource-overview.ts';
 import { bytesText } from '../../text/number-text.ts';
 import { advisedKeys, worstFirst, worstStyle } from '../diagnosis/verdict-style.ts';
-import { isCommandName } from '../dialogs/command-names.ts';
+import { isCommandName } from '../dialogs/palette-commands.ts';
 import type { KeyMeaning } from '../key-bindings.ts';
 import { type ListColumn, nameColumn, zeroSign } from '../lists/columns.ts';
 import type { List, RowsQuery } from '../lists/list.ts';
 import { TextPane } from '../lists/text-pane.ts';
 import type { MessageList } from '../messages/message-list.ts';
 import type { Page, PlacedPane, ScreenAction } from '../page.ts';
-import type { PollCall } from '../polls.ts';
+import type { PollCall } from '../data-poller.ts';
 import { type CommandFormOptions, commandAction } from '../run-command-form.ts';
 import type { Screen } from '../screen.ts';
 import { type Area, clamp, splitColumns, splitRows } from '../terminal/box.ts';

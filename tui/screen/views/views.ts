@@ -4,7 +4,7 @@ import { contextsView } from './contexts/contexts.ts';
 import { eventsView } from './events/events.ts';
 import { homeView } from './home/home.ts';
 import { clientsView } from './mqtt/clients.ts';
-import { queuesView, subscriptionsView } from './queues/queues.ts';
+import { queuesView, subscriptionsView } from './queues/queues-and-subscriptions.ts';
 import { schedulesView } from './schedules/schedules.ts';
 import { topicsView } from './topics/topics.ts';
 import { usersView } from './users/users.ts';

@@ -13,7 +13,7 @@ import {
 } from '../../../../proto/shared/text/topics/mqtt-names.ts';
 import { BrokerError } from '../../broker-error.ts';
 import type { Levels } from '../../routing/topic-filter.ts';
-import { intersectFilter, patternCovers, patternLevels } from './address-grants.ts';
+import { intersectFilter, patternCovers, patternLevels } from './address-patterns.ts';
 
 export type { AccessAction, Permission } from '../../../../proto/access-table.ts';
 

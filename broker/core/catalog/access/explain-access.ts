@@ -10,7 +10,7 @@ import type {
   AccessDecision,
   AccessExplanation,
   AccessQuery,
-} from '../../../../proto/http/access.ts';
+} from '../../../../proto/http/grants-and-tokens.ts';
 import { isAddressPattern } from '../../../../proto/shared/text/topics/address-pattern.ts';
 import {
   addressOfName,

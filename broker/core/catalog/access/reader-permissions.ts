@@ -20,7 +20,7 @@ import {
 } from '../../routing/topic-filter.ts';
 import type { TopicRecord } from '../catalog-record.ts';
 import type { CatalogState } from '../catalog-state.ts';
-import { intersectFilter, patternLevels } from './address-grants.ts';
+import { intersectFilter, patternLevels } from './address-patterns.ts';
 import {
   type Actor,
   forbiddenError,

@@ -1,6 +1,6 @@
 import { isLowOnSpace, lacksDiskSpace } from '../../../../proto/limits.ts';
 import { catalogPartition } from '../../../../proto/log/partition-hash.ts';
-import { emergencyFloorBytes } from '../replica/writable-space.ts';
+import { emergencyFloorBytes } from '../replica/partition-disk-space.ts';
 import type { ControllerView } from './controller-view.ts';
 import { isPaused, liveMembersOf } from './move-limiter.ts';
 import type { NodeCapacity } from './place-replicas.ts';

@@ -1,5 +1,5 @@
 import type { VersionedRecord } from '../replica/partition-record.ts';
-import { type ClusterRecord, firstTimeline, type Timeline } from './timeline.ts';
+import { type ClusterRecord, firstTimeline, type Timeline } from './cluster-timeline.ts';
 
 /**
  * A store's own copy of what the coordinator knows about its cluster. It shows when the coordinator

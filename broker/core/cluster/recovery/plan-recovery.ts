@@ -21,7 +21,7 @@ import {
   type ClusterRecord,
   recoveryEpochAbove,
   type Timeline,
-} from './timeline.ts';
+} from './cluster-timeline.ts';
 
 /** The decision for one partition. */
 export interface PartitionPlan {

@@ -14,7 +14,7 @@ import {
   timelineOf,
   viewOf,
 } from './test/reports.ts';
-import { aloneTimeline } from './timeline.ts';
+import { aloneTimeline } from './cluster-timeline.ts';
 
 const survey = (...reports: StoreReport[]) => surveyStores(viewOf(), reports, noFacts);
 const namesOf = (stores: readonly StoreReport[]) => stores.map(({ node }) => node);

@@ -24,7 +24,7 @@ import type { LeadershipChecks } from './leadership-checks.ts';
 import { type InSyncMember, isMember, namesNode } from './partition-record.ts';
 import type { Hello } from './peer-message.ts';
 import type { ReplicaContext } from './replica-context.ts';
-import { emergencyBytes, emergencyFloorBytes } from './writable-space.ts';
+import { emergencyBytes, emergencyFloorBytes } from './partition-disk-space.ts';
 
 /** The shortest pause. A follower near its minimum would otherwise join and leave all the time. */
 const pauseMsMin = 10_000;

@@ -1,7 +1,7 @@
 // Finds the traits that the failed messages of one cause share, and the successes of the same time
 // do not.
 import type { Steps } from '../../../../proto/shared/stepwise-work.ts';
-import { hasTrait, lacksTrait, type MessageTerms } from '../traits/message-terms.ts';
+import { hasTrait, lacksTrait, type MessageTerms } from '../traits/trait-predicates.ts';
 import {
   contrastMin,
   failuresMin,

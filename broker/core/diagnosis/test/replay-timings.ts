@@ -10,7 +10,7 @@ import type { LoadChanges } from '../../../../proto/shared/diagnosis/groups/load
 import { detectChanges } from '../trends/detect-changes.ts';
 import { PartitionTimings } from '../trends/group-timings.ts';
 import { waitSignalsOf, workerContactOf } from '../trends/lateness-signals.ts';
-import type { GroupWorkState, RunningJob } from '../trends/work-tracker.ts';
+import type { GroupWorkState, RunningJob } from '../trends/workload-tracker.ts';
 import {
   type Attempt,
   type Job,

@@ -1,6 +1,6 @@
 // Times and ids that merely grow set any two periods apart, and explain nothing.
 import { instantOf } from '../../../../proto/shared/diagnosis/format-text.ts';
-import { isValueTerm, type MessageTerms, valueIn } from './message-terms.ts';
+import { isValueTerm, type MessageTerms, valueIn } from './trait-predicates.ts';
 
 type Value = string | number;
 

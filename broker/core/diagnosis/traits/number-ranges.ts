@@ -1,6 +1,6 @@
 // Finds the limit above or below which the numbers of one set of messages lie, and those of another
 // set do not.
-import { type MessageTerms, rangeOf } from './message-terms.ts';
+import { type MessageTerms, rangeOf } from './trait-predicates.ts';
 
 export interface NumberRange {
   readonly term: string;

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { runAllSteps } from '../../../../proto/shared/stepwise-work.ts';
-import { type MessageTerms, unpackTraits } from './message-terms.ts';
+import { type MessageTerms, unpackTraits } from './trait-predicates.ts';
 import { findSuspectTraits, isBeyondChance } from './suspect-traits.ts';
 
 const start = Date.parse('2030-01-01');

@@ -13,7 +13,7 @@ import {
   mayMatchUnread,
   shareHaving,
   valueIn,
-} from './message-terms.ts';
+} from './trait-predicates.ts';
 import { isMonotonicField } from './monotonic-fields.ts';
 import { falseAlarmChance, pValueOfTable } from './significance.ts';
 

@@ -1,6 +1,6 @@
 // Puts a search term in words. A value keeps the term's escapes.
 import { formatCount } from '../../../../proto/shared/diagnosis/format-text.ts';
-import { fieldOf, isFieldTerm, isValueTerm, valueIn } from './message-terms.ts';
+import { fieldOf, isFieldTerm, isValueTerm, valueIn } from './trait-predicates.ts';
 
 const fieldWords = new Map([
   ['name', 'the job name'],

@@ -2,7 +2,7 @@
 // Delivery uses it only to free waiting messages before they expire.
 import type { WorkerIdentity } from '../../../../proto/shared/diagnosis/worker-name.ts';
 import { RequeueTimes } from './requeue-times.ts';
-import { type GroupWorkState, type RunningJob, WorkloadTracker } from './work-tracker.ts';
+import { type GroupWorkState, type RunningJob, WorkloadTracker } from './workload-tracker.ts';
 
 const timingLimits = {
   /**

@@ -6,7 +6,7 @@ import type {
 import { periodBefore } from './comparison-periods.ts';
 import { GroupTimings } from './group-timings.ts';
 import { mergeSeries, workBetween } from './work-time-series.ts';
-import type { GroupWorkState } from './work-tracker.ts';
+import type { GroupWorkState } from './workload-tracker.ts';
 
 /** The timings of a group that has had no lease from this leader. */
 const unknown = new GroupTimings();

@@ -7,7 +7,7 @@ import {
   type MessageTerms,
   shareHaving,
   valueIn,
-} from '../traits/message-terms.ts';
+} from '../traits/trait-predicates.ts';
 import { failuresMin } from '../traits/significance.ts';
 import {
   correlatedTermsOf,

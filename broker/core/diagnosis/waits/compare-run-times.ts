@@ -8,7 +8,12 @@
 import { noiseMs } from '../../../../proto/shared/diagnosis/groups/load-changes.ts';
 import type { Steps } from '../../../../proto/shared/stepwise-work.ts';
 import { sumOf } from '../../../../proto/shared/sum.ts';
-import { hasTrait, isValueTerm, lacksTrait, type MessageTerms } from '../traits/message-terms.ts';
+import {
+  hasTrait,
+  isValueTerm,
+  lacksTrait,
+  type MessageTerms,
+} from '../traits/trait-predicates.ts';
 import { medianOf } from '../traits/number-ranges.ts';
 import { failuresMin } from '../traits/significance.ts';
 import {

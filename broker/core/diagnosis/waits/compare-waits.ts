@@ -1,7 +1,7 @@
 // Answers "who makes the messages wait?" from the samples of all partitions of a queue or
 // subscription.
 
-import type { SampleShare } from '../../../../proto/shared/diagnosis/comparison/sample-share-text.ts';
+import type { SampleShare } from '../../../../proto/shared/diagnosis/comparison/sample-proportion-text.ts';
 import {
   culpritsIn,
   priorityTerm,
@@ -25,7 +25,7 @@ import {
   mayMatchUnread,
   priorityOf,
   unpackTraits,
-} from '../traits/message-terms.ts';
+} from '../traits/trait-predicates.ts';
 import {
   findStuckWorkers,
   type StuckWorkers,

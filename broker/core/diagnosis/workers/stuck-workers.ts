@@ -7,7 +7,7 @@ import {
   workerLabel,
 } from '../../../../proto/shared/diagnosis/worker-name.ts';
 import type { Steps } from '../../../../proto/shared/stepwise-work.ts';
-import { fieldOf, isValueTerm } from '../traits/message-terms.ts';
+import { fieldOf, isValueTerm } from '../traits/trait-predicates.ts';
 import { findSuspectTraits, type SuspectTrait } from '../traits/suspect-traits.ts';
 import type { ComparedRun } from '../waits/compare-run-times.ts';
 

@@ -2,7 +2,7 @@ import type { IMessage } from '../../../../proto/log/log-messages.ts';
 import { messageSize } from '../../groups/data-partition-state.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import type { ChosenMessage } from '../../groups/order/delivery-lane.ts';
-import { lastTakenBackAttempt } from '../../groups/reclaimed-messages.ts';
+import { lastTakenBackAttempt } from '../../groups/taken-back-messages.ts';
 import type { Lease, LeaseGrant, WaitingConsumer } from './lease.ts';
 import { type LeaseCounter, leaseNonce } from './lease-nonce.ts';
 import type { LeaseTable } from './lease-table.ts';

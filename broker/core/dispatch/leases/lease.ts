@@ -1,5 +1,5 @@
 import type { IMessage } from '../../../../proto/log/log-messages.ts';
-import type { DeliveryCandidate } from '../offset-window.ts';
+import type { DeliveryCandidate } from '../next-offsets-buffer.ts';
 import type { LeaseClaim } from './lease-token.ts';
 
 /** The user who holds leases in a group, and the id of the service token used, if known. */

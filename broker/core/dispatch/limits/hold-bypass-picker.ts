@@ -1,4 +1,4 @@
-import { takeFirst } from '../../first-items.ts';
+import { takeFirst } from '../../take-first.ts';
 import type { ChosenMessage } from '../../groups/order/delivery-lane.ts';
 import { isScheduled } from '../../postpone/postponed-messages.ts';
 import { type GroupWithLeases, keyCapacity, type LimitContext } from './delivery-limits.ts';

@@ -8,7 +8,7 @@
 
 import { limits } from '../../../../proto/limits.ts';
 import { sumOf } from '../../../../proto/shared/sum.ts';
-import { takeFirst } from '../../first-items.ts';
+import { takeFirst } from '../../take-first.ts';
 import { SortedTable, sortPositions, type TableRow } from '../../packed/sorted-table.ts';
 import type { GroupOptions } from '../group-options.ts';
 

@@ -1,6 +1,6 @@
 import type { IFilledMessage, IMessage } from '../../../../proto/log/log-messages.ts';
 import type { GroupTimings } from '../../diagnosis/trends/group-timings.ts';
-import type { GroupWorkState } from '../../diagnosis/trends/work-tracker.ts';
+import type { GroupWorkState } from '../../diagnosis/trends/workload-tracker.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import { readyCount } from '../../postpone/postponed-messages.ts';
 import { LeaderPart } from '../leader-part.ts';

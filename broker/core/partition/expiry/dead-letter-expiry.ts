@@ -1,7 +1,7 @@
 import { Outcome } from '../../../../proto/log/log-messages.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import type { StateRow } from '../../groups/message-state-table.ts';
-import { deadKeptMs } from '../../groups/retention-options.ts';
+import { deadKeptMs } from '../../groups/retention-tightening.ts';
 import { LeaderPart } from '../leader-part.ts';
 import { settledEntry } from '../settle-entries.ts';
 

@@ -1,6 +1,6 @@
 import { parseRate } from '../../../../proto/shared/text/parse-rate.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
-import { meanAgeOf, safetyFactor } from '../../postpone/overdue-matches.ts';
+import { meanAgeOf, safetyFactor } from '../../postpone/overdue-messages.ts';
 import type { LeaderContext } from '../leader-context.ts';
 
 /**

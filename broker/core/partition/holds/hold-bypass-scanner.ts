@@ -1,4 +1,4 @@
-// The search for the messages that pass a hold (`hold-manager.ts`).
+// The search for the messages that pass a hold (`hold-handler.ts`).
 //
 // Only the log has the publish times, and a backlog may be far too large to read. The group's time
 // to live ends oldest first, so the search walks through the backlog only while messages pass. For
@@ -11,7 +11,7 @@ import {
   halfLifeOf,
   wholeGroup,
 } from '../../dispatch/limits/holds.ts';
-import type { DeliveryCandidate } from '../../dispatch/offset-window.ts';
+import type { DeliveryCandidate } from '../../dispatch/next-offsets-buffer.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import { isScheduled } from '../../postpone/postponed-messages.ts';
 import type { LeaderContext } from '../leader-context.ts';

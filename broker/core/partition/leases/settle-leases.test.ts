@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../../proto/limits.ts';
-import { recoveryEpochAbove } from '../../cluster/recovery/timeline.ts';
+import { recoveryEpochAbove } from '../../cluster/recovery/cluster-timeline.ts';
 import { decodeGroupState, encodeGroupState } from '../../groups/checkpoint/group-state-codec.ts';
 import { PrunableEntries } from '../../log/prunable-entries.ts';
 import type { ReplyValue, SettleAction } from '../partition-input.ts';

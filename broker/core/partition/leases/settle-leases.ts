@@ -9,7 +9,7 @@ import type { Lease, LeaseHolder } from '../../dispatch/leases/lease.ts';
 import { isSameLease } from '../../dispatch/leases/lease-nonce.ts';
 import { retryBackoffMs } from '../../dispatch/retry-policy.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
-import { takenBackReason } from '../../groups/reclaimed-messages.ts';
+import { takenBackReason } from '../../groups/taken-back-messages.ts';
 import { isFailedAttempt } from '../diagnosis/traffic-stats.ts';
 import { runDispatcher } from '../dispatch-runner.ts';
 import type { LeaderContext } from '../leader-context.ts';

@@ -1,7 +1,7 @@
 import type { GroupDispatcher } from '../../dispatch/group-dispatcher.ts';
 import { isSameLease } from '../../dispatch/leases/lease-nonce.ts';
 import type { LeaseClaim } from '../../dispatch/leases/lease-token.ts';
-import { lastTakenBackAttempt } from '../../groups/reclaimed-messages.ts';
+import { lastTakenBackAttempt } from '../../groups/taken-back-messages.ts';
 import type { LeaderContext } from '../leader-context.ts';
 import type { SettleItem, SettleOutcome } from '../partition-input.ts';
 

@@ -2,7 +2,7 @@ import { Entry, type IEntry, type IFilledMessage } from '../../../../proto/log/l
 import { messageSize } from '../../groups/data-partition-state.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import { orderFieldsOf } from '../../groups/order/order-index.ts';
-import { skippableMessages } from '../../topics/time-skip.ts';
+import { skippableMessages } from '../../topics/skippable-messages.ts';
 import { LeaderPart } from '../leader-part.ts';
 import type { InputOf } from '../partition-input.ts';
 

@@ -1,5 +1,5 @@
 import { Outcome } from '../../../../proto/log/log-messages.ts';
-import { senderOf, type UniqueIdHolder } from '../../dedup/unique-ids.ts';
+import { senderOf, type UniqueIdHolder } from '../../dedup/unique-job-ids.ts';
 import type { GroupDispatcher } from '../../dispatch/group-dispatcher.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import type { LeaderContext } from '../leader-context.ts';

@@ -1,12 +1,12 @@
 import { limits } from '../../../../proto/limits.ts';
 import { lifetimesFeatureLevel, repairsFeatureLevel } from '../../../../proto/log/feature-level.ts';
 import { type IRevivedJob, Outcome, PurgeScope } from '../../../../proto/log/log-messages.ts';
-import { jobOwnerOf } from '../../dedup/unique-ids.ts';
+import { jobOwnerOf } from '../../dedup/unique-job-ids.ts';
 import type { GroupDispatcher } from '../../dispatch/group-dispatcher.ts';
 import type { EndingMessage } from '../../dispatch/leases/lease.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import type { StateRow } from '../../groups/message-state-table.ts';
-import { lastTakenBackAttempt } from '../../groups/reclaimed-messages.ts';
+import { lastTakenBackAttempt } from '../../groups/taken-back-messages.ts';
 import type { LeaderContext } from '../leader-context.ts';
 import { LeaderPart } from '../leader-part.ts';
 import type { InputOf } from '../partition-input.ts';

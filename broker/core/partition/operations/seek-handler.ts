@@ -6,12 +6,12 @@ import {
 } from '../../../../proto/log/log-messages.ts';
 import type { GroupDispatcher } from '../../dispatch/group-dispatcher.ts';
 import type { EndingMessage } from '../../dispatch/leases/lease.ts';
-import type { ReadRow } from '../../dispatch/message-rows.ts';
+import type { ReadRow } from '../../dispatch/decode-picked-messages.ts';
 import { messageSize } from '../../groups/data-partition-state.ts';
 import type { DeliveryGroup, Seek } from '../../groups/delivery-group.ts';
 import { backlogStart, isSeekStalled } from '../../groups/group-seek.ts';
 import { orderFieldsOf } from '../../groups/order/order-index.ts';
-import { skippableMessages } from '../../topics/time-skip.ts';
+import { skippableMessages } from '../../topics/skippable-messages.ts';
 import { LeaderPart } from '../leader-part.ts';
 import type { InputOf } from '../partition-input.ts';
 import { settledFieldsOf } from '../settle-entries.ts';

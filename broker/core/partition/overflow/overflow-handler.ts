@@ -1,6 +1,6 @@
 import { Entry, type IMessage, Outcome } from '../../../../proto/log/log-messages.ts';
 import type { EndingMessage } from '../../dispatch/leases/lease.ts';
-import type { DeliveryCandidate } from '../../dispatch/offset-window.ts';
+import type { DeliveryCandidate } from '../../dispatch/next-offsets-buffer.ts';
 import { messageSize } from '../../groups/data-partition-state.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import type { MessageAmount } from '../../groups/miscount-repair.ts';

@@ -2,7 +2,7 @@ import { limits } from '../../../../proto/limits.ts';
 import type { IJobOrigin, IMessage, IRevivedJob } from '../../../../proto/log/log-messages.ts';
 import type { AckedJob } from '../../dedup/acked-ids.ts';
 import { asOwnJob, hasCopyKey } from '../../dedup/moved-job-ids.ts';
-import { senderOf, type UniqueIdHolder } from '../../dedup/unique-ids.ts';
+import { senderOf, type UniqueIdHolder } from '../../dedup/unique-job-ids.ts';
 import { messageSize } from '../../groups/data-partition-state.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import { historyStartOf } from '../../log/history-start.ts';
@@ -36,7 +36,7 @@ const tooManyIds: RefusedOutcome = {
  *
  * So a job *holds* its dedup id from its send until it is acked, dead, expired or dropped. The
  * partition state keeps a row for each holder, with hashes of the id and of the sender
- * (unique-ids.ts). The leader adds its uncommitted messages to these rows, decides, and writes the
+ * (unique-job-ids.ts). The leader adds its uncommitted messages to these rows, decides, and writes the
  * decision into the entry. So replicas decide nothing.
  *
  * A plain send to a held id is a duplicate. A send with `replace` names the waiting holder in its
@@ -103,7 +103,7 @@ export class UniqueJobs {
       return undefined;
     }
 
-    // Without its message, a result is shown only to the readers of the queue (message-ends.ts).
+    // Without its message, a result is shown only to the readers of the queue (await-message-ends.ts).
     // The job's own user may then run it again.
     const canRead = readsQueue || acked.offset >= historyStartOf(this.#leader.log);
     const isOfAnother = acked.sender !== undefined && acked.sender !== senderOf(message);

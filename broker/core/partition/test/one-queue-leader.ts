@@ -1,6 +1,6 @@
 import { Entry, type IRetry } from '../../../../proto/log/log-messages.ts';
 import { hashText } from '../../../../proto/log/partition-hash.ts';
-import { jobOwnerOf } from '../../dedup/unique-ids.ts';
+import { jobOwnerOf } from '../../dedup/unique-job-ids.ts';
 import type { LeaseGrant } from '../../dispatch/leases/lease.ts';
 import { messageSize } from '../../groups/data-partition-state.ts';
 import { defaultGroupOptions, type GroupOptions } from '../../groups/group-options.ts';

@@ -5,7 +5,7 @@ import type { DefinitionChange } from '../../catalog/definition-changes.ts';
 import { DataPartitionState } from '../../groups/data-partition-state.ts';
 import type { OffsetBlock, OffsetRun } from '../../groups/offset-index.ts';
 import { PartitionLog } from '../../log/partition-log.ts';
-import { unpackOffsets } from '../../packed/offset-pack.ts';
+import { unpackOffsets } from '../../packed/offset-delta-codec.ts';
 import { matchRule } from '../../postpone/match-rule.ts';
 import type { PartitionLimits } from '../leader-context.ts';
 import type { EffectOf, PartitionEffect, PartitionInput, ReplyValue } from '../partition-input.ts';

@@ -1,5 +1,5 @@
-import type * as access from '../../../../proto/http/access.ts';
-import type * as clients from '../../../../proto/http/clients.ts';
+import type * as access from '../../../../proto/http/grants-and-tokens.ts';
+import type * as clients from '../../../../proto/http/mqtt-clients.ts';
 import type * as nodes from '../../../../proto/http/cluster.ts';
 import type * as feeds from '../../../../proto/http/feeds.ts';
 import type * as results from '../../../../proto/http/message-results.ts';

@@ -1,4 +1,4 @@
-import { History, HistoryQuery } from '../../../../proto/http/history.ts';
+import { History, HistoryQuery } from '../../../../proto/http/chart-history.ts';
 import { routeDefiner } from '../define-route.ts';
 
 const facts = {

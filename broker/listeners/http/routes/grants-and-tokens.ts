@@ -1,4 +1,4 @@
-import * as schemas from '../../../../proto/http/access.ts';
+import * as schemas from '../../../../proto/http/grants-and-tokens.ts';
 import { PermissionsQuery, Rights, UserParams } from '../../../../proto/http/users.ts';
 import { limits } from '../../../../proto/limits.ts';
 import { withInstants } from '../bodies/timestamps.ts';

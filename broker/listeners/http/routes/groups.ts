@@ -13,7 +13,7 @@ import {
   PurgeResult,
   WorkerList,
 } from '../../../../proto/http/queues.ts';
-import { ComparedVerdict, WhyQuery } from '../../../../proto/http/why.ts';
+import { ComparedVerdict, WhyQuery } from '../../../../proto/http/group-diagnosis.ts';
 import { limits } from '../../../../proto/limits.ts';
 import type { GroupCalls } from '../../../router/groups/group-types.ts';
 import { browsePageJson, finishedPageJson } from '../bodies/message-json.ts';
@@ -21,10 +21,10 @@ import { withInstants } from '../bodies/timestamps.ts';
 import { MessageId, routeDefiner } from '../define-route.ts';
 import { disconnectSignalOf } from '../disconnect-signal.ts';
 import { messageLimit } from '../list-query.ts';
-import { consumerOf, type ReceiveCall, receive, settle } from '../message-calls.ts';
+import { consumerOf, type ReceiveCall, receive, settle } from '../send-receive-settle.ts';
 import { apiExamples } from '../openapi/api-examples.ts';
-import { countReserved, readWithinBudget, responseBytesMax } from '../read-within-budget.ts';
-import type { RestRoute, RouteContext } from '../request-handling.ts';
+import { countReserved, readWithinBudget, responseBytesMax } from '../reserve-response-memory.ts';
+import type { RestRoute, RouteContext } from '../request-middleware.ts';
 import { streamHeaders } from '../sse/event-format.ts';
 import type { StreamOptions } from '../sse/event-stream.ts';
 

@@ -12,7 +12,11 @@ import { BrokerError } from '../../../core/broker-error.ts';
 import { messageStatusJson } from '../bodies/message-json.ts';
 import { endJson, endsJson } from '../bodies/result-json.ts';
 import { MessageId, messageIdPattern, routeDefiner } from '../define-route.ts';
-import { pollWithinBudget, readWithinBudget, responseBytesMax } from '../read-within-budget.ts';
+import {
+  pollWithinBudget,
+  readWithinBudget,
+  responseBytesMax,
+} from '../reserve-response-memory.ts';
 
 const route = routeDefiner('messages');
 const resultReaders = 'the sender of the message, or a user who may read the messages of its queue';

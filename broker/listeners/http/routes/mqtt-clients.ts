@@ -1,4 +1,4 @@
-import * as schemas from '../../../../proto/http/clients.ts';
+import * as schemas from '../../../../proto/http/mqtt-clients.ts';
 import type { ClientView } from '../../../router/mqtt/client-types.ts';
 import { withInstants } from '../bodies/timestamps.ts';
 import { routeDefiner } from '../define-route.ts';

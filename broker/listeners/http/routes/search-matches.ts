@@ -2,7 +2,7 @@ import * as schemas from '../../../../proto/http/search-matches.ts';
 import { limits } from '../../../../proto/limits.ts';
 import { routeDefiner } from '../define-route.ts';
 import { disconnectSignalOf } from '../disconnect-signal.ts';
-import type { RestRoute } from '../request-handling.ts';
+import type { RestRoute } from '../request-middleware.ts';
 import { type GroupRouteNames, groupKinds } from './groups.ts';
 
 const readingOwner = (noun: string) =>

@@ -11,7 +11,7 @@ import { topicMessagesJson } from '../bodies/message-json.ts';
 import { withInstants } from '../bodies/timestamps.ts';
 import { routeDefiner } from '../define-route.ts';
 import { messageLimit, toListJson, toListQuery } from '../list-query.ts';
-import { readWithinBudget, responseBytesMax } from '../read-within-budget.ts';
+import { readWithinBudget, responseBytesMax } from '../reserve-response-memory.ts';
 
 const route = routeDefiner('topics');
 const owner = 'the owner of the topic or an admin';

@@ -4,7 +4,7 @@ import { withInstants } from '../bodies/timestamps.ts';
 import { routeDefiner } from '../define-route.ts';
 import { toListJson, toListQuery } from '../list-query.ts';
 import { restOrigin } from '../report-refusals.ts';
-import { bearerToken } from '../request-handling.ts';
+import { bearerToken } from '../request-middleware.ts';
 
 const route = routeDefiner('users');
 

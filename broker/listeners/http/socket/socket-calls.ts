@@ -20,14 +20,20 @@ import { parseAnyJson, parseSendBody, readBody, type Validate } from '../bodies/
 import { GroupParams } from '../define-route.ts';
 import { checkRequestPart, reportFailure, toProblem } from '../error-responses.ts';
 import { countFailed } from '../heartbeat-rate-limit.ts';
-import { type CallResult, type ReceiveCall, receive, send, settle } from '../message-calls.ts';
+import {
+  type CallResult,
+  type ReceiveCall,
+  receive,
+  send,
+  settle,
+} from '../send-receive-settle.ts';
 import { recordFailure } from '../report-refusals.ts';
 import {
   bearerToken,
   identifyByToken,
   type RouteContext,
   requestIdOf,
-} from '../request-handling.ts';
+} from '../request-middleware.ts';
 import { SendHeaders } from '../routes/send.ts';
 import { startWhenAdmitted } from '../send-admission.ts';
 import { UnsentResponses } from '../unsent-responses.ts';

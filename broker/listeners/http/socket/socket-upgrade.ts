@@ -3,7 +3,7 @@ import type { Socket } from 'node:net';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { callSocket } from '../../../../proto/calls/call-socket.ts';
 import { BrokerError } from '../../../core/broker-error.ts';
-import { addRoute, type RestRoute, type RouteContext } from '../request-handling.ts';
+import { addRoute, type RestRoute, type RouteContext } from '../request-middleware.ts';
 import { type CallSchemas, compileSchemas, SocketCalls } from './socket-calls.ts';
 import { acceptWebSocket } from './web-socket.ts';
 

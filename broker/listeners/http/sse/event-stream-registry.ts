@@ -3,7 +3,7 @@ import { BrokerError } from '../../../core/broker-error.ts';
 import { leasesOf } from '../../../router/groups/group-consumer.ts';
 import type { SettleRequest, SettleResult } from '../../../router/messages/message-types.ts';
 import { EventStream, type ListenerClock, leaseEnd, type StreamOptions } from './event-stream.ts';
-import { InFlightEvents } from './sent-events.ts';
+import { InFlightEvents } from './in-flight-events.ts';
 
 const tickMs = 250;
 

@@ -8,7 +8,7 @@ import type { Delivery } from '../../../router/messages/message-types.ts';
 import { NodeMemory } from '../../../runtime/node-memory.ts';
 import { alice } from '../../../test/rig/with-http-edge.ts';
 import { EventStream } from './event-stream.ts';
-import { InFlightEvents } from './sent-events.ts';
+import { InFlightEvents } from './in-flight-events.ts';
 
 const delivery = (n: number): Delivery => ({
   id: `1-${n}`,

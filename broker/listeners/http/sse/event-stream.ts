@@ -10,7 +10,7 @@ import { deliveryEvent } from '../bodies/message-json.ts';
 import { clientGone } from '../long-polls.ts';
 import { tickToBuild, UnsentResponses } from '../unsent-responses.ts';
 import { endEvent, heartbeat, streamFailureOf } from './event-format.ts';
-import type { InFlightEvents, SentEvent } from './sent-events.ts';
+import type { InFlightEvents, SentEvent } from './in-flight-events.ts';
 
 /** The node's two clocks: `now` for dates, and the monotonic `steady` for durations. */
 export type ListenerClock = Required<Pick<ListenerContext, 'now' | 'steady'>>;

@@ -9,7 +9,7 @@ import type { FeedMessage, FeedView } from '../../../router/feed/feed-types.ts';
 import type { Reservation } from '../../../runtime/blocking-budget.ts';
 import { feedEvent } from '../bodies/message-json.ts';
 import { clientGone } from '../long-polls.ts';
-import type { RouteContext } from '../request-handling.ts';
+import type { RouteContext } from '../request-middleware.ts';
 import { tickToBuild, UnsentResponses } from '../unsent-responses.ts';
 import { endEvent, heartbeat, streamFailureOf, streamHeaders } from './event-format.ts';
 import type { FeedViewer } from './feed-viewers.ts';

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { request as httpRequest } from 'undici';
-import type { NewServiceToken } from '../../../../proto/http/access.ts';
+import type { NewServiceToken } from '../../../../proto/http/grants-and-tokens.ts';
 import {
   accessPaths,
   clusterPaths,

@@ -1,9 +1,9 @@
 import type { AckStep, MessageSupplier } from '../../../listeners/mqtt/outbox.ts';
-import type { Publication, ReceiverFields } from '../../../listeners/mqtt/publication.ts';
-import { PersistentSessionSender } from '../../../listeners/mqtt/session-pump.ts';
+import type { Publication, ReceiverFields } from '../../../listeners/mqtt/message-conversion.ts';
+import { PersistentSessionSender } from '../../../listeners/mqtt/persistent-session-sender.ts';
 import type { StoredMessage } from '../../../router/messages/message-types.ts';
 import type { ClientSession } from '../../../router/mqtt/client-session.ts';
-import type { SessionSettings } from '../../../router/mqtt/client-sessions.ts';
+import type { SessionSettings } from '../../../router/mqtt/client-session-registry.ts';
 import type { NodeRouter } from '../../../router/node-router.ts';
 import { positionOf } from '../checks/send-ledger.ts';
 import type { Random } from '../random.ts';

@@ -2,7 +2,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { PeerUnreachable } from '../../../runtime/membership/peer-network.ts';
-import type { WatchResponse } from '../../../runtime/waiting/watch-calls.ts';
+import type { WatchResponse } from '../../../runtime/waiting/backlog-watch-protocol.ts';
 import { WatchedCluster } from './watched-cluster.ts';
 
 /** The time after which the leaders know all workers, and receives rely on notices. */

@@ -22,7 +22,7 @@ import {
   splitFirstSentence,
   webhookStopText,
 } from '../format-text.ts';
-import { allowedFailures } from './allowances.ts';
+import { allowedFailures } from './finding-tolerances.ts';
 import {
   deadErrorOf,
   failedPercent,

@@ -13,7 +13,7 @@ import {
 import type { CauseEffect } from '../cause-effects.ts';
 import { listedCausesMax } from '../comparison/failure-causes.ts';
 import { instantOf } from '../format-text.ts';
-import { allowedWait } from './allowances.ts';
+import { allowedWait } from './finding-tolerances.ts';
 import type { GroupHealth } from './group-health.ts';
 import { lostMessagesRow } from './lost-messages.ts';
 import { postponedRow } from './postponed-messages.ts';

@@ -2,7 +2,7 @@
 
 import { defineQueueCause } from '../cause-definition.ts';
 import { formatAge, formatCount, instantOf, msOf } from '../format-text.ts';
-import { allowedWait } from './allowances.ts';
+import { allowedWait } from './finding-tolerances.ts';
 import { waitsForJobs } from './waiting-messages.ts';
 
 export const onHoldRow = defineQueueCause({

@@ -4,7 +4,7 @@ import { quoteWord } from '../../../text/shell-quote.ts';
 import { CommandError } from '../../command-error.ts';
 import { secretVariable } from '../../serve/cluster-options.ts';
 import type { ServeSettings } from '../../serve/node-options.ts';
-import { variableName } from '../../serve/node-variables.ts';
+import { variableName } from '../../serve/env-and-config-file.ts';
 import { withoutPassword } from '../../storage/redact-password.ts';
 import { serveArguments } from '../serve-arguments.ts';
 import { type ChildNode, startChildNode } from '../start-child-node.ts';

@@ -10,7 +10,7 @@ import {
   type ServeSettings,
   storeLocationOf,
 } from '../../serve/node-options.ts';
-import { variableName } from '../../serve/node-variables.ts';
+import { variableName } from '../../serve/env-and-config-file.ts';
 import type { Env } from '../../shell/shell.ts';
 import { planAddresses } from './node-addresses.ts';
 

@@ -10,7 +10,7 @@ import { canOpenScreen } from '../../shell/shell.ts';
 import type { ScreenFlags } from '../../ui/open-screen.ts';
 import { localContextFor, saveLocalContext } from '../local-context.ts';
 import { isNodeReady, readNodeFile } from '../local-node.ts';
-import { openLocalScreen } from '../up-on-screen.ts';
+import { openLocalScreen } from '../up-with-ui.ts';
 import { attachOrClaim, type RunningCluster } from './attach-cluster.ts';
 import { ClusterClaim, type ServingCluster } from './cluster-file.ts';
 import { type ClusterRow, localClusterText } from './local-cluster-text.ts';

@@ -1,6 +1,6 @@
 // biome-ignore-all lint/suspicious/noArrayIndexKey: rows and panes are identified by their position
 import { Box, useCursor } from 'ink';
-import { type Picture, textCursorOf } from '../../frame.ts';
+import { type Picture, textCursorOf } from '../../draw-frame.ts';
 import { type Area, contains } from '../box.ts';
 import type { Line } from '../styled-line.ts';
 import { Pane } from './pane.tsx';

@@ -1,6 +1,6 @@
 import { Box, type BoxProps } from 'ink';
 import { use } from 'react';
-import type { DrawnPane } from '../../frame.ts';
+import type { DrawnPane } from '../../draw-frame.ts';
 import { toAscii } from '../ascii.ts';
 import { borderLabel, insideOf } from '../box.ts';
 import { type Line, lineWidth } from '../styled-line.ts';

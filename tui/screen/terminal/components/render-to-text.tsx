@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from 'node:util';
 import { renderToString } from 'ink';
-import type { Picture } from '../../frame.ts';
+import type { Picture } from '../../draw-frame.ts';
 import type { TerminalStyle } from '../terminal-style.ts';
 import { FullScreen } from './full-screen.tsx';
 import { TerminalStyleContext } from './row.tsx';

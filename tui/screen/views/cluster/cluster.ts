@@ -1,7 +1,7 @@
 import type { Cluster } from '../../../../proto/http/cluster.ts';
 import { formatCommand } from '../../../text/suggested-commands.ts';
 import { errorText } from '../../broker-connection.ts';
-import { askQuestion } from '../../dialogs/question.ts';
+import { askQuestion } from '../../dialogs/question-dialog.ts';
 import { TextPane } from '../../lists/text-pane.ts';
 import { type Page, type Pane, pageOf, type ScreenAction, withSpareRows } from '../../page.ts';
 import { commandAction, runCommandForm } from '../../run-command-form.ts';

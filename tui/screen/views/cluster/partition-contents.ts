@@ -4,7 +4,7 @@ import { hiddenText } from '../../../text/hidden-count-text.ts';
 import { commaCountText, thousandsText } from '../../../text/number-text.ts';
 import { errorText } from '../../broker-connection.ts';
 import { zeroSign } from '../../lists/columns.ts';
-import type { PollCall, PollResult } from '../../polls.ts';
+import type { PollCall, PollResult } from '../../data-poller.ts';
 import type { Screen } from '../../screen.ts';
 import type { LabelledValues } from '../../terminal/labelled-values.ts';
 import { truncateText } from '../../terminal/text-width.ts';

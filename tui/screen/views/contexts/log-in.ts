@@ -9,7 +9,7 @@ import {
   commandForms,
   type LoggedIn,
   type VerifiedBroker,
-} from '../../../commands/command-forms.ts';
+} from '../../../commands/command-form-registry.ts';
 import { markOfContext } from '../../../operations/saved-contexts.ts';
 import { callAsOwner } from '../../broker-connection.ts';
 import { formField, openForm } from '../../dialogs/form.ts';

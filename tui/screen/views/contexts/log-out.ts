@@ -1,7 +1,7 @@
 import type { CommandOutcome } from '../../../commands/command-form.ts';
 import { formatCommand } from '../../../text/suggested-commands.ts';
 import { errorText } from '../../broker-connection.ts';
-import { askQuestion, cancelChoice } from '../../dialogs/question.ts';
+import { askQuestion, cancelChoice } from '../../dialogs/question-dialog.ts';
 import type { ScreenAction } from '../../page.ts';
 import { runCommandForm } from '../../run-command-form.ts';
 import type { Screen } from '../../screen.ts';

@@ -1,14 +1,17 @@
 // The way into a broker: its address, its CA if one is needed, and the login.
 import { ContextStore } from '../../../client/internal.ts';
 import { FieldError } from '../../../commands/command-form.ts';
-import { type VerifiedBroker, verifyBrokerAddress } from '../../../commands/command-forms.ts';
+import {
+  type VerifiedBroker,
+  verifyBrokerAddress,
+} from '../../../commands/command-form-registry.ts';
 import { hasErrorCode } from '../../../operations/has-error-code.ts';
 import { omitUndefined } from '../../../operations/omit-undefined.ts';
 import { listContexts } from '../../../operations/saved-contexts.ts';
 import type { CommandTarget } from '../../../text/suggested-commands.ts';
 import { errorText } from '../../broker-connection.ts';
 import { formField, openForm } from '../../dialogs/form.ts';
-import { choiceLines, type QuestionChoice } from '../../dialogs/question.ts';
+import { choiceLines, type QuestionChoice } from '../../dialogs/question-dialog.ts';
 import { moveActions, type Page, type Pane, type ScreenAction } from '../../page.ts';
 import type { Screen } from '../../screen.ts';
 import { type Box, centered, clamp, type Size } from '../../terminal/box.ts';

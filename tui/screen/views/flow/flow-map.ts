@@ -14,15 +14,15 @@ import {
   type ScreenAction,
   withSpareRows,
 } from '../../page.ts';
-import type { PollResult } from '../../polls.ts';
+import type { PollResult } from '../../data-poller.ts';
 import type { Screen } from '../../screen.ts';
 import { type Box, clamp, type Size } from '../../terminal/box.ts';
 import { type Line, paragraph, span } from '../../terminal/styled-line.ts';
 import { chartPane } from '../queues/chart-pane.ts';
-import { groupActions, nounOf } from '../queues/queues.ts';
+import { groupActions, nounOf } from '../queues/queues-and-subscriptions.ts';
 import { nounLabels, type ResourceNoun, showResource } from '../resource-page.ts';
 import { hasDeadBranch, namesText, receiverLabel, sendersOf } from './edges-and-labels.ts';
-import { readLaneClients } from './lane-clients.ts';
+import { readLaneClients } from './producers-and-consumers.ts';
 import {
   byUrgency,
   chooseLanes,

@@ -4,10 +4,10 @@ import type { Reason } from '../../../../proto/shared/diagnosis/groups/verdict.t
 import type { ListSort } from '../../../../proto/shared/text/search/list-search.ts';
 import type { Chasqui, Topic } from '../../../client/client.ts';
 import { unsettledCount } from '../../../operations/group-description.ts';
-import { fetchListWindow, type ListedByNoun } from '../../../operations/lists-and-totals.ts';
+import { fetchListWindow, type ListedByNoun } from '../../../operations/fetch-resource-overview.ts';
 import { troublesIn, weightOf } from '../../diagnosis/verdict-style.ts';
-import type { PollCall } from '../../polls.ts';
-import { fetchGroup, type ListedGroup, nounOf } from '../queues/queues.ts';
+import type { PollCall } from '../../data-poller.ts';
+import { fetchGroup, type ListedGroup, nounOf } from '../queues/queues-and-subscriptions.ts';
 import type { ResourceNoun } from '../resource-page.ts';
 
 /** One way through the broker: a queue, a subscription with its topic, or a topic alone. */

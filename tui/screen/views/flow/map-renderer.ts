@@ -11,7 +11,7 @@ import {
 } from '../../terminal/styled-line.ts';
 import { textWidth, truncateName } from '../../terminal/text-width.ts';
 import type { StyleToken } from '../../terminal/theme.ts';
-import type { ListedGroup } from '../queues/queues.ts';
+import type { ListedGroup } from '../queues/queues-and-subscriptions.ts';
 import {
   backlogLine,
   deadLetterLabel,
@@ -26,7 +26,7 @@ import {
   troublesByEdge,
   wireToken,
 } from './edges-and-labels.ts';
-import type { LaneClients } from './lane-clients.ts';
+import type { LaneClients } from './producers-and-consumers.ts';
 import { everyTopic, type Lane } from './map-lanes.ts';
 import { type ColumnRange, columnsOf } from './map-layout.ts';
 

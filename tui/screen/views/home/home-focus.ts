@@ -18,7 +18,7 @@ import type { IncidentList } from '../../diagnosis/incident-list.ts';
 import type { IncidentRow } from '../../diagnosis/incident-rows.ts';
 import { type Pane, reactionMs, type ScreenAction } from '../../page.ts';
 import type { Screen } from '../../screen.ts';
-import { type ListedGroup, nounOf } from '../queues/queues.ts';
+import { type ListedGroup, nounOf } from '../queues/queues-and-subscriptions.ts';
 
 interface HomePanes {
   readonly incidents: IncidentList;

@@ -29,7 +29,7 @@ import {
   type ListedGroup,
   nounOf,
   searchHint,
-} from '../queues/queues.ts';
+} from '../queues/queues-and-subscriptions.ts';
 import { createAction, fetchWindow, showResource } from '../resource-page.ts';
 import { topicActions } from '../topics/topics.ts';
 import { announceIncidents, bellAction } from './alerts.ts';

@@ -1,5 +1,5 @@
 import type { MqttClient } from '../../../client/client.ts';
-import { type ListWindow, windowOf } from '../../../operations/lists-and-totals.ts';
+import { type ListWindow, windowOf } from '../../../operations/fetch-resource-overview.ts';
 import {
   clientFacts,
   clientStateText,
@@ -7,16 +7,16 @@ import {
   filtersText,
 } from '../../../text/mqtt-client-text.ts';
 import { relativeText, thousandsText } from '../../../text/number-text.ts';
-import { isPartOfCommand } from '../../dialogs/command-names.ts';
+import { isPartOfCommand } from '../../dialogs/palette-commands.ts';
 import { countCell, type ListColumn } from '../../lists/columns.ts';
 import { detailsPage } from '../../lists/details-page.ts';
 import { List, type ListSpec } from '../../lists/list.ts';
 import { type Page, type Pane, type ScreenAction, withSpareRows } from '../../page.ts';
-import type { PollCall } from '../../polls.ts';
+import type { PollCall } from '../../data-poller.ts';
 import { type CommandUse, commandAction } from '../../run-command-form.ts';
 import type { Screen, ScreenView } from '../../screen.ts';
 import { clickable, type Line, span } from '../../terminal/styled-line.ts';
-import { AddressTreePage, addressCommands } from '../addresses/addresses.ts';
+import { AddressTreePage, addressCommands } from '../addresses/address-tree-page.ts';
 
 export const clientsView: ScreenView = {
   name: 'clients',

@@ -5,7 +5,7 @@ import {
   placementText,
   placementTexts,
 } from '../../../operations/cluster/replica-placement.ts';
-import type { ListedByNoun } from '../../../operations/lists-and-totals.ts';
+import type { ListedByNoun } from '../../../operations/fetch-resource-overview.ts';
 import { optionDetails, type ValuesByName } from '../../../text/option-text.ts';
 import { countToken } from '../../diagnosis/verdict-style.ts';
 import type { Screen } from '../../screen.ts';

@@ -1,5 +1,5 @@
 import type { CallOptions, Schedule } from '../../../client/client.ts';
-import { windowOf } from '../../../operations/lists-and-totals.ts';
+import { windowOf } from '../../../operations/fetch-resource-overview.ts';
 import { relativeText, zoneSuffix } from '../../../text/number-text.ts';
 import {
   lastRunText,

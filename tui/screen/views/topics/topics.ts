@@ -19,11 +19,11 @@ import { openFeed } from '../../messages/feed-page.ts';
 import { mqttReceivers } from '../../messages/message-history.ts';
 import { TopicBrowser } from '../../messages/topic-browser.ts';
 import type { Page, ScreenAction } from '../../page.ts';
-import type { PollCall } from '../../polls.ts';
+import type { PollCall } from '../../data-poller.ts';
 import { type CommandUse, commandAction } from '../../run-command-form.ts';
 import type { Screen, ScreenView } from '../../screen.ts';
 import { paragraph } from '../../terminal/styled-line.ts';
-import { addressTreeLines } from '../addresses/addresses.ts';
+import { addressTreeLines } from '../addresses/address-tree-page.ts';
 import { changedOptionFacts, isCluster } from '../queues/resource-details.ts';
 import {
   createAction,

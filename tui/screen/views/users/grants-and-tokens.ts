@@ -1,5 +1,9 @@
 import { permissionsText } from '../../../../proto/access-table.ts';
-import type { Grant, NewServiceToken, ServiceToken } from '../../../../proto/http/access.ts';
+import type {
+  Grant,
+  NewServiceToken,
+  ServiceToken,
+} from '../../../../proto/http/grants-and-tokens.ts';
 import { timeLeftText } from '../../../text/number-text.ts';
 import { secretText } from '../../../text/token-text.ts';
 import { showSecret } from '../../dialogs/show-secret.ts';
@@ -7,7 +11,7 @@ import { type ListColumn, nameColumn } from '../../lists/columns.ts';
 import { fetchAllPages } from '../../lists/fetch-all-pages.ts';
 import { List, type ListSpec } from '../../lists/list.ts';
 import { pageOf, type ScreenAction } from '../../page.ts';
-import type { PollFetch, PollResult } from '../../polls.ts';
+import type { PollFetch, PollResult } from '../../data-poller.ts';
 import { commandAction } from '../../run-command-form.ts';
 import type { Screen } from '../../screen.ts';
 

@@ -1,6 +1,6 @@
 import type { User } from '../../../../proto/http/users.ts';
 import { quotaNames, quotaOptions } from '../../../../proto/quotas.ts';
-import type { CommandFormName } from '../../../commands/command-forms.ts';
+import type { CommandFormName } from '../../../commands/command-form-registry.ts';
 import { commaCountText, shortDurationText } from '../../../text/number-text.ts';
 import { isQuotaFull, quotaBreakdownLines, quotaUsageText } from '../../../text/quota-text.ts';
 import { type ListColumn, nameColumn, plainTable } from '../../lists/columns.ts';
@@ -8,11 +8,11 @@ import { detailsPage } from '../../lists/details-page.ts';
 import { fetchAllPages } from '../../lists/fetch-all-pages.ts';
 import type { ListSpec } from '../../lists/list.ts';
 import type { Pane, ScreenAction } from '../../page.ts';
-import type { PollCall, PollFetch } from '../../polls.ts';
+import type { PollCall, PollFetch } from '../../data-poller.ts';
 import { type CommandUse, commandAction } from '../../run-command-form.ts';
 import type { Screen, ScreenView } from '../../screen.ts';
 import { span } from '../../terminal/styled-line.ts';
-import { groupColumns } from '../queues/queues.ts';
+import { groupColumns } from '../queues/queues-and-subscriptions.ts';
 import { fetchWindow } from '../resource-page.ts';
 import {
   createTokenAction,

@@ -1,0 +1,41 @@
+import { statSync } from 'node:fs';
+import { isDatabaseUrl } from '../../proto/shared/text/database-url.ts';
+import { backUpServer } from '../../storage-adapters/backups/back-up-server.ts';
+import { backUpSqlite } from '../../storage-adapters/backups/back-up-sqlite.ts';
+import type { BackupOptions } from '../../storage-adapters/backups/write-backup.ts';
+import { serverOf } from '../../storage-adapters/open-storage.ts';
+import { firstMetadataPartition, markAsBackup } from '../runtime/store/store-metadata.ts';
+import { withExistingStore } from './open-stopped-store.ts';
+import { requireSqliteFile } from './set-store-aside.ts';
+
+/**
+ * A copy of a member's store is marked as a backup: no cluster relies on it, and it may start
+ * alone.
+ */
+const backupEdit = (now: number | undefined) => ({
+  from: firstMetadataPartition,
+  run: (draft: string) =>
+    withExistingStore(`sqlite:${draft}`, (storage, identity) =>
+      markAsBackup(storage, identity, now),
+    ),
+});
+
+/**
+ * Backs up a built-in store, which may be in use, to an SQLite file and returns its size in bytes.
+ * A member's backup gets the date `now`. Rejects with `StorageError`.
+ */
+export async function backUpStore(
+  store: string,
+  to: string,
+  options: BackupOptions,
+  now?: Date,
+): Promise<number> {
+  const editing = { ...options, edit: backupEdit(now?.getTime()) };
+  if (isDatabaseUrl(store)) {
+    await backUpServer(serverOf(store), to, editing);
+  } else {
+    const advice = 'stop the node, and run chasqui storage copy with --plugin';
+    await backUpSqlite(requireSqliteFile(store, advice), to, editing);
+  }
+  return statSync(to).size;
+}

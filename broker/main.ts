@@ -45,11 +45,11 @@ import { stderrOutput } from './start/log-output.ts';
 import { maintainAdminToken, openAuth, removeExpiredSessions } from './start/open-auth.ts';
 import { findListener, openListeners } from './start/open-listeners.ts';
 import { prepareStore, type StoreSettings } from './start/prepare-store.ts';
-import { releaseStartMemory } from './start/release-start-memory.ts';
 import { readPeerTls, readSettingFiles } from './start/read-credential-files.ts';
-import { isInUse } from './start/wait-as-standby.ts';
+import { releaseStartMemory } from './start/release-start-memory.ts';
 import { StartupStatusServer } from './start/startup-status-server.ts';
 import { type RunningNode, superviseNode } from './start/supervise-node.ts';
+import { isInUse } from './start/wait-as-standby.ts';
 import { AddressGuard } from './webhook-security/address-guard.ts';
 import { PusherSupervisor } from './webhooks/pusher-supervisor.ts';
 

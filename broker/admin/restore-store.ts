@@ -26,8 +26,8 @@ import {
   type StorageIdentity,
 } from '../../storage-adapters/storage-adapter.ts';
 import { prepareDataDirectory } from '../runtime/store/data-directory.ts';
-import { forgetStore } from '../runtime/store/store-record-file.ts';
 import { markAsBackup, markAsRolledBack } from '../runtime/store/store-metadata.ts';
+import { forgetStore } from '../runtime/store/store-record-file.ts';
 import { withExistingStore } from './open-stopped-store.ts';
 import { giveToOwner, renameDatabase, requireSqliteFile, unusedName } from './set-store-aside.ts';
 import { type VerifiedPartition, verifyStore } from './verify-store.ts';

@@ -8,8 +8,8 @@ import type { CatalogState } from '../core/catalog/catalog-state.ts';
 import { withDefaultRefusal } from '../core/catalog/quotas.ts';
 import { type AuthEnvironment, randomText } from './auth-environment.ts';
 import type { KeyedMutex } from './keyed-mutex.ts';
-import { fitsPasswordLimits, type PasswordHasher } from './password-hasher.ts';
 import { KeyedRateLimiter, networkOf, type RateAllowance } from './keyed-rate-limiter.ts';
+import { fitsPasswordLimits, type PasswordHasher } from './password-hasher.ts';
 
 /**
  * The limit on wrong passwords, for each pair of user and network. A limit per user would let

@@ -44,12 +44,12 @@ import {
   randomText,
 } from './auth-environment.ts';
 import { AuthenticatedUser } from './authenticated-user.ts';
-import { definitionsDependingOn, describeAffected } from './user-dependent-definitions.ts';
 import { DeviceLogIns } from './device-log-ins.ts';
 import { FeedTickets } from './feed-tickets.ts';
 import { Grants } from './grants.ts';
 import { HeartbeatRateLimit } from './heartbeat-rate-limit.ts';
 import { KeyedMutex } from './keyed-mutex.ts';
+import { KeyedRateLimiter, type RateAllowance } from './keyed-rate-limiter.ts';
 import {
   isUnrecorded,
   LiveSessions,
@@ -62,10 +62,10 @@ import { definitionsOwnedBy, type EndClient, freeUserName, removeUser } from './
 import { replaceSigningKey } from './replace-signing-key.ts';
 import { ServiceTokens, type ServiceTokenView } from './service-tokens.ts';
 import { Sessions } from './sessions.ts';
-import { KeyedRateLimiter, type RateAllowance } from './keyed-rate-limiter.ts';
 import { expiryRefusal } from './token-expiry.ts';
 import { TokenOwnerLookup } from './token-owner-lookup.ts';
 import { TokenUsageTracker } from './token-usage-tracker.ts';
+import { definitionsDependingOn, describeAffected } from './user-dependent-definitions.ts';
 
 /**
  * Ownership changes written per batch when a user's resources go to another user. Other writes fit

@@ -1,8 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { passwordAttempts } from './accounts.ts';
-import { refusal } from './test/with-auth.ts';
 import { KeyedRateLimiter, networkOf } from './keyed-rate-limiter.ts';
+import { refusal } from './test/with-auth.ts';
 
 function throttleAt(time: number) {
   const clock = { time, now: () => clock.time };

@@ -1,3 +1,4 @@
+import type { ClusterRecord, Timeline } from '../core/cluster/recovery/cluster-timeline.ts';
 import type { RecoveryChange } from '../core/cluster/recovery/plan-recovery.ts';
 import type {
   CoordinatorView,
@@ -5,7 +6,6 @@ import type {
   RecoveryRequest,
 } from '../core/cluster/recovery/store-admission.ts';
 import type { StoreReport } from '../core/cluster/recovery/store-report.ts';
-import type { ClusterRecord, Timeline } from '../core/cluster/recovery/cluster-timeline.ts';
 import type { PartitionRecord, VersionedRecord } from '../core/cluster/replica/partition-record.ts';
 import type { Proposal, ProposalOutcome } from '../core/cluster/replica/replica-input.ts';
 import type { StoreIdentity } from '../core/cluster/replica/store-identity.ts';

@@ -1,10 +1,10 @@
 import { encodeWithSharedWriter } from '../../proto/log/encode-entries.ts';
 import { HighChurnMap } from '../../proto/shared/high-churn-map.ts';
 import { CongestionWindow } from './congestion-window.ts';
-import { PartJoiner } from './frame-codec.ts';
 import { decodeOrThrow, Malformed } from './decode-checks.ts';
-import { CallFrame } from './peer-messages.ts';
+import { PartJoiner } from './frame-codec.ts';
 import { asBuffer } from './grpc-service-definition.ts';
+import { CallFrame } from './peer-messages.ts';
 import type { PeerSettings } from './peer-settings.ts';
 import type { StreamWire } from './peer-stream.ts';
 

@@ -9,13 +9,13 @@ import { HighChurnMap } from '../../proto/shared/high-churn-map.ts';
 import { PeerUnreachable } from '../runtime/membership/peer-network.ts';
 import type { After } from '../runtime/time/clock.ts';
 import { CallMultiplexer } from './call-multiplexer.ts';
+import { passThrough, peerService } from './grpc-service-definition.ts';
 import {
   checkHandshakeResponse,
   identityMetadata,
   type PeerIdentity,
   sameClusterPredicate,
 } from './peer-identity.ts';
-import { passThrough, peerService } from './grpc-service-definition.ts';
 import type { PeerSettings } from './peer-settings.ts';
 
 /** A call to another node that waits for its response. */

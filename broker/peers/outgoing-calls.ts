@@ -17,8 +17,15 @@ import type { After } from '../runtime/time/clock.ts';
 import type { NodeClock } from '../runtime/time/node-clock.ts';
 import { encodeCall } from './call-codec.ts';
 import { CallerStream, type PendingPeerCall } from './caller-stream.ts';
-import { PartJoiner } from './frame-codec.ts';
 import { decodeOrThrow, Malformed } from './decode-checks.ts';
+import { PartJoiner } from './frame-codec.ts';
+import {
+  asBuffer,
+  clientOptions,
+  passThrough,
+  peerService,
+  snapshotSettings,
+} from './grpc-service-definition.ts';
 import { parsePeerAddress } from './peer-address.ts';
 import type { PeerCredentials } from './peer-credentials.ts';
 import {
@@ -29,13 +36,6 @@ import {
   tooManyCalls,
 } from './peer-identity.ts';
 import { Part, SnapshotRequest } from './peer-messages.ts';
-import {
-  asBuffer,
-  clientOptions,
-  passThrough,
-  peerService,
-  snapshotSettings,
-} from './grpc-service-definition.ts';
 import type { PeerSettings } from './peer-settings.ts';
 import type { StreamDependencies } from './peer-stream.ts';
 import { decodeResponse } from './response-codec.ts';

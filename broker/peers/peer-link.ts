@@ -3,8 +3,8 @@ import { backoffMs } from '../core/backoff.ts';
 import type { PeerMessage } from '../core/cluster/replica/peer-message.ts';
 import type { PeerVitals } from '../runtime/membership/peer-network.ts';
 import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
-import { ReachabilityProbe } from './reachability-probe.ts';
 import type { Vitals } from './frame-codec.ts';
+import { clientOptions, passThrough, peerService } from './grpc-service-definition.ts';
 import {
   fetchSnapshot,
   type LinkDependencies,
@@ -18,8 +18,8 @@ import {
   PeerRefusal,
   refusalIn,
 } from './peer-identity.ts';
-import { clientOptions, passThrough, peerService } from './grpc-service-definition.ts';
 import { type BeginStream, PeerStream, type StreamEnd } from './peer-stream.ts';
+import { ReachabilityProbe } from './reachability-probe.ts';
 
 export interface PeerLinkOwner {
   receive(partition: number, message: PeerMessage): void;

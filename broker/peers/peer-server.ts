@@ -14,8 +14,9 @@ import type { PeerHandlers } from '../runtime/membership/peer-network.ts';
 import type { After } from '../runtime/time/clock.ts';
 import { decodeCall } from './call-codec.ts';
 import { CalleeStream } from './callee-stream.ts';
-import { partsOf } from './frame-codec.ts';
 import { Malformed } from './decode-checks.ts';
+import { partsOf } from './frame-codec.ts';
+import { asBuffer, peerService, raiseWindow, serverOptions } from './grpc-service-definition.ts';
 import { formatPeerAddress, type PeerAddress, PeerNetworkError } from './peer-address.ts';
 import type { PeerCredentials } from './peer-credentials.ts';
 import {
@@ -29,7 +30,6 @@ import {
   toStatus,
 } from './peer-identity.ts';
 import { Part, SnapshotRequest } from './peer-messages.ts';
-import { asBuffer, peerService, raiseWindow, serverOptions } from './grpc-service-definition.ts';
 import { type BeginStream, PeerStream, type StreamDependencies } from './peer-stream.ts';
 import { encodeError, encodeResponse } from './response-codec.ts';
 import { encodeChunk, encodeSnapshotError } from './snapshot-codec.ts';

@@ -1,5 +1,6 @@
 import type { PeerMessage } from '../core/cluster/replica/peer-message.ts';
 import type { Clock } from '../runtime/time/clock.ts';
+import { Malformed } from './decode-checks.ts';
 import type { FrameCache } from './frame-cache.ts';
 import {
   decodeFrame,
@@ -8,7 +9,6 @@ import {
   PartJoiner,
   type Vitals,
 } from './frame-codec.ts';
-import { Malformed } from './decode-checks.ts';
 import { asBuffer } from './grpc-service-definition.ts';
 import type { PeerSettings } from './peer-settings.ts';
 

@@ -43,9 +43,9 @@ import type {
 } from './lists/list-types.ts';
 import { OverviewService } from './lists/overview-service.ts';
 import { readDefinition } from './lists/read-definition.ts';
+import { readStatistics } from './lists/read-statistics.ts';
 import { listPage } from './lists/resource-lister.ts';
 import { groupView, groupViews } from './lists/resource-views.ts';
-import { readStatistics } from './lists/read-statistics.ts';
 import type { QueueView } from './lists/view-types.ts';
 import { copyMessages } from './messages/copy-messages.ts';
 import { type Correction, correctMessage } from './messages/correct-message.ts';

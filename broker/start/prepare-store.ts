@@ -4,8 +4,8 @@ import { readStorageId } from '../admin/open-stopped-store.ts';
 import { outageText } from '../runtime/store/disk-space-monitor.ts';
 import { StoreGuard } from '../runtime/store/store-guard.ts';
 import type { ClusterSettings } from './cluster-settings.ts';
-import { type StartDependencies, standBy } from './wait-as-standby.ts';
 import type { StartupStatusServer } from './startup-status-server.ts';
+import { type StartDependencies, standBy } from './wait-as-standby.ts';
 
 /** The settings of a node that decide how it gets its store. */
 export interface StoreSettings {

@@ -10,8 +10,8 @@ import { withRuntime } from '../runtime/test/with-runtime.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
 import { withNode } from '../test/rig/with-node.ts';
 import { AddressGuard } from '../webhook-security/address-guard.ts';
-import { secret, type Target, withTarget } from './test/with-target.ts';
 import { PusherSupervisor } from './pusher-supervisor.ts';
+import { secret, type Target, withTarget } from './test/with-target.ts';
 
 const hour = 3_600_000;
 const admin = { user: 'admin', admin: true };

@@ -7,8 +7,8 @@ import { changeLeaderOnce } from '../router/test/change-leader-once.ts';
 import { type RuntimeRig, withRuntime } from '../runtime/test/with-runtime.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
 import { AddressGuard } from '../webhook-security/address-guard.ts';
-import { secret, type Target, withTarget } from './test/with-target.ts';
 import { PusherSupervisor } from './pusher-supervisor.ts';
+import { secret, type Target, withTarget } from './test/with-target.ts';
 
 const ana = { user: 'ana', admin: false };
 const leaseMs = 10_000;

@@ -14,6 +14,8 @@ import {
   servesClients,
 } from './certificate-trust.ts';
 import { checkServersAndData } from './check-servers.ts';
+import { prepareCredentials } from './credentials.ts';
+import { ProvisionError } from './errors.ts';
 import {
   requireAllServers,
   requireNoRestore,
@@ -21,8 +23,6 @@ import {
   unreachableText,
   zooKeepersOf,
 } from './inspect-cluster.ts';
-import { prepareCredentials } from './credentials.ts';
-import { ProvisionError } from './errors.ts';
 import type { Server } from './inspect-server.ts';
 import {
   haveSettingsChanged,

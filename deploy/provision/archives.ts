@@ -4,8 +4,8 @@ import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
-import type { ServerCluster } from './inspect-cluster.ts';
 import { PreflightError } from './errors.ts';
+import type { ServerCluster } from './inspect-cluster.ts';
 import type { Server } from './inspect-server.ts';
 import { deployPath, operatorPath, readBytes, readText, sha256 } from './read-local-files.ts';
 

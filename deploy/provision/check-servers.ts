@@ -1,6 +1,7 @@
 // Refuses a list that would damage what runs on the servers.
-import { isSingle, type ServerCluster, zooKeeperIdOf } from './inspect-cluster.ts';
+
 import { PreflightError } from './errors.ts';
+import { isSingle, type ServerCluster, zooKeeperIdOf } from './inspect-cluster.ts';
 import type { Server } from './inspect-server.ts';
 import { firewallPath, installedStoreUrlOf, settingsPath, storeUrlOf } from './server-files.ts';
 import { refuseDuplicates, withoutLogin } from './server-list.ts';

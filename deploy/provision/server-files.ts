@@ -1,8 +1,8 @@
 // The files that each server should have, as they follow from the laptop's files.
 
 import type { ClusterCredentials } from './certificate-trust.ts';
-import { isSingle, type ServerCluster, zooKeeperIdOf, zooKeepersOf } from './inspect-cluster.ts';
 import { PreflightError } from './errors.ts';
+import { isSingle, type ServerCluster, zooKeeperIdOf, zooKeepersOf } from './inspect-cluster.ts';
 import { passwordPlaceholder, type Server } from './inspect-server.ts';
 import { deployPath, readText, sha256 } from './read-local-files.ts';
 import { sqliteUrl } from './server-list.ts';

@@ -6,9 +6,9 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { isOnPath } from '../../tui/commands/up/cluster/install-debian-packages.ts';
-import { PlatformDirectoryBuilder, platforms } from './platform-directory-builder.ts';
 import { packClient } from './client-package.ts';
 import { packDebian } from './debian-package.ts';
+import { PlatformDirectoryBuilder, platforms } from './platform-directory-builder.ts';
 import { packDirectory, writeFile } from './release-files.ts';
 
 interface Package {

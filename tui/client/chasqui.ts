@@ -1,7 +1,7 @@
 import type { BrokerCauses, BrokerCausesQuery } from '../../proto/http/broker-causes.ts';
+import type { History, HistoryQuery } from '../../proto/http/chart-history.ts';
 import type * as api from '../../proto/http/cluster.ts';
 import type { FeedTicket, LatestMessages, LatestQuery } from '../../proto/http/feeds.ts';
-import type { History, HistoryQuery } from '../../proto/http/chart-history.ts';
 import type { BrokerIncidentsQuery } from '../../proto/http/incidents.ts';
 import type {
   PartitionContents,
@@ -11,7 +11,6 @@ import { clusterPaths, feedPaths, statsPaths } from '../../proto/http/paths.ts';
 import type { Stats, StatsQuery } from '../../proto/http/queues.ts';
 import type { BrokerIncidents } from '../../proto/shared/diagnosis/incidents/incidents.ts';
 import { Definitions } from './definitions/definitions.ts';
-import { knownOptions, refuseUnknownOptions } from './unknown-option-checks.ts';
 import type { NodeDiscovery } from './nodes/node-discovery.ts';
 import {
   type FeedMessage,
@@ -45,6 +44,7 @@ import type { AuthorizedCalls } from './transport/authorized-calls.ts';
 import type { Backoff } from './transport/backoff.ts';
 import { eitherSignal } from './transport/timers.ts';
 import type { CallOptions, Transport } from './transport/transport.ts';
+import { knownOptions, refuseUnknownOptions } from './unknown-option-checks.ts';
 import { JobRun } from './worker/job-run.ts';
 import { RunningCallbacks } from './worker/running-callbacks.ts';
 

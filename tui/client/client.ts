@@ -6,26 +6,13 @@ import { Reject } from './worker/worker.ts';
 
 export type { ErrorCode } from '../../proto/error-catalogue.ts';
 export type {
-  AccessDecision,
-  AccessExplanation,
-  AccessQuery,
-  Grant,
-  GrantPage,
-  NewServiceToken,
-  ServiceToken,
-} from '../../proto/http/grants-and-tokens.ts';
-export type {
   AffectedGroup,
   BrokerCause,
   BrokerCauses,
   BrokerCausesQuery,
   CurrentIncident,
 } from '../../proto/http/broker-causes.ts';
-export type {
-  ListClientsQuery,
-  MqttClient,
-  MqttClientPage,
-} from '../../proto/http/mqtt-clients.ts';
+export type { History, HistoryQuery } from '../../proto/http/chart-history.ts';
 export type {
   Cluster,
   ClusterEvents,
@@ -47,7 +34,15 @@ export type {
   FinishedPage,
   FinishedQuery,
 } from '../../proto/http/finished-messages.ts';
-export type { History, HistoryQuery } from '../../proto/http/chart-history.ts';
+export type {
+  AccessDecision,
+  AccessExplanation,
+  AccessQuery,
+  Grant,
+  GrantPage,
+  NewServiceToken,
+  ServiceToken,
+} from '../../proto/http/grants-and-tokens.ts';
 export type { BrokerIncidentsQuery } from '../../proto/http/incidents.ts';
 export type { CancelPrefixResult, CancelResult, PrefixCount } from '../../proto/http/jobs.ts';
 export type { MessageEnd } from '../../proto/http/message-results.ts';
@@ -68,6 +63,11 @@ export type {
   SettleRequest,
   TakeBackResult,
 } from '../../proto/http/messages.ts';
+export type {
+  ListClientsQuery,
+  MqttClient,
+  MqttClientPage,
+} from '../../proto/http/mqtt-clients.ts';
 export type {
   PartitionContents,
   PartitionContentsQuery,

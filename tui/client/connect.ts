@@ -16,7 +16,6 @@ import {
   endpointFromOptions,
   toNodeList,
 } from './create-client.ts';
-import { knownOptions, type MethodUsage } from './unknown-option-checks.ts';
 import type { OnLearned } from './nodes/node-discovery.ts';
 import type { LearnedNodes } from './nodes/node-list.ts';
 import {
@@ -25,6 +24,7 @@ import {
   RefreshingTokenSource,
   type RefreshTokens,
 } from './transport/token-source.ts';
+import { knownOptions, type MethodUsage } from './unknown-option-checks.ts';
 
 export interface ConnectOptions extends ClientOptions {
   /** The CA certificate of the nodes, as PEM. Needed only for a private CA. */

@@ -4,7 +4,6 @@ import type { Tokens } from '../../proto/http/users.ts';
 import { Chasqui } from './chasqui.ts';
 import { ChasquiError } from './chasqui-error.ts';
 import type { OpenPool } from './connections/connection-pool.ts';
-import type { MethodUsage } from './unknown-option-checks.ts';
 import { NodeDiscovery, type OnLearned } from './nodes/node-discovery.ts';
 import type { LearnedNodes } from './nodes/node-list.ts';
 import type { Outage } from './nodes/outage-reporter.ts';
@@ -20,6 +19,7 @@ import {
   tokensOf,
 } from './transport/token-source.ts';
 import { type Retry, Transport } from './transport/transport.ts';
+import type { MethodUsage } from './unknown-option-checks.ts';
 
 /** Client options that work in every runtime. */
 export interface ClientOptions {

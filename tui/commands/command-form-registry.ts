@@ -1,6 +1,6 @@
 import { drain } from './cluster/drain.ts';
-import { lead } from './cluster/transfer-leadership.ts';
 import { settings } from './cluster/settings.ts';
+import { lead } from './cluster/transfer-leadership.ts';
 import type { AnyCommand } from './command.ts';
 import { CommandForm } from './command-form.ts';
 import * as context from './contexts/context-commands.ts';
@@ -8,7 +8,7 @@ import { type VerifiedBroker, verifyBrokerAddress } from './contexts/verify-brok
 import * as cause from './diagnosis/cause-commands.ts';
 import { explain } from './explain/explain.ts';
 import * as grant from './grant/grant-commands.ts';
-import { listedByName } from './groups/search-term-warnings.ts';
+import { postpone } from './groups/postpone.ts';
 import {
   deleteMessages,
   pause,
@@ -16,9 +16,9 @@ import {
   purge,
   resume,
 } from './groups/purge-pause-delete-commands.ts';
-import { postpone } from './groups/postpone.ts';
 import { redrive, retry } from './groups/redrive.ts';
 import { messageValues, resend } from './groups/resend.ts';
+import { listedByName } from './groups/search-term-warnings.ts';
 import { ack, extend, nack, reject, release } from './groups/settle-commands.ts';
 import { takeBack } from './groups/take-back.ts';
 import * as client from './mqtt/client-commands.ts';

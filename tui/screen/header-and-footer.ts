@@ -11,12 +11,12 @@ import { demoOf } from './demo.ts';
 import { type KeyMeaning, keysOf } from './key-bindings.ts';
 import { pageActions } from './page-actions.ts';
 import type { Screen, ScreenView } from './screen.ts';
+import { type BackgroundJob, type StatusMessage, toneSigns } from './status-log-and-jobs.ts';
 import { clamp } from './terminal/box.ts';
 import { inAndOutSeries, rateLine } from './terminal/charts.ts';
 import { keyLabel } from './terminal/input-events.ts';
 import { clickable, fitLine, justify, type Line, lineWidth, span } from './terminal/styled-line.ts';
 import { truncateName, truncateText, wrapWords } from './terminal/text-width.ts';
-import { type BackgroundJob, type StatusMessage, toneSigns } from './status-log-and-jobs.ts';
 
 /**
  * The user, the context, its health and the rates. When space is short, the address goes first,

@@ -19,6 +19,7 @@ import { omitUndefined } from '../operations/omit-undefined.ts';
 import { optionName } from '../text/option-text.ts';
 import { addConnectionFlags } from '../text/suggested-commands.ts';
 import { errorText } from './broker-connection.ts';
+import type { PollCall, PollResult } from './data-poller.ts';
 import { formField, openForm } from './dialogs/form.ts';
 import {
   PayloadHistoryCursor,
@@ -36,10 +37,9 @@ import { showSecret } from './dialogs/show-secret.ts';
 import type { TopicPathField } from './dialogs/topic-path-field.ts';
 import { refuseWhileSaving, unsavedWarning } from './messages/unsaved-warning.ts';
 import type { ScreenAction } from './page.ts';
-import type { PollCall, PollResult } from './data-poller.ts';
 import type { Screen } from './screen.ts';
-import { truncateText } from './terminal/text-width.ts';
 import type { BackgroundJob } from './status-log-and-jobs.ts';
+import { truncateText } from './terminal/text-width.ts';
 
 /** The form in which a command asks for its values. */
 export interface CommandFormOptions {

@@ -11,6 +11,7 @@ import {
   type ScreenView,
   type Terminal,
 } from './screen.ts';
+import type { StatusTone } from './status-log-and-jobs.ts';
 import { contains, isTooSmall } from './terminal/box.ts';
 import {
   type KeyEvent,
@@ -22,7 +23,6 @@ import {
 import { sliceLine } from './terminal/styled-line.ts';
 import { fieldKeys, type TextEdit } from './terminal/text-field.ts';
 import { truncateText } from './terminal/text-width.ts';
-import type { StatusTone } from './status-log-and-jobs.ts';
 import { welcomeIfLoggedOut } from './views/contexts/welcome.ts';
 import { openFlow } from './views/flow/flow-map.ts';
 

@@ -2,11 +2,11 @@ import type { Chasqui, Stats } from '../client/client.ts';
 import { hasErrorCode } from '../operations/has-error-code.ts';
 import type { ProtoSchema } from '../payloads/proto-schema.ts';
 import { BrokerConnection, type BrokerTarget, errorText } from './broker-connection.ts';
-import type { Page, Pane, PlacedPane, ScreenAction } from './page.ts';
 import type { PollFetch, PollOptions, PollResult } from './data-poller.ts';
+import type { Page, Pane, PlacedPane, ScreenAction } from './page.ts';
+import { UserActivity } from './status-log-and-jobs.ts';
 import type { Area, Size } from './terminal/box.ts';
 import type { CopyResult } from './terminal/clipboard.ts';
-import { UserActivity } from './status-log-and-jobs.ts';
 
 /** A tab of the screen. */
 export interface ScreenView {

@@ -1,5 +1,6 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { recoveryFeatureLevel } from '../../../proto/log/feature-level.ts';
+import { firstTimeline } from '../../core/cluster/recovery/cluster-timeline.ts';
 import type { RecoveryChange } from '../../core/cluster/recovery/plan-recovery.ts';
 import type {
   CoordinatorView,
@@ -7,7 +8,6 @@ import type {
   RecoveryRequest,
 } from '../../core/cluster/recovery/store-admission.ts';
 import type { StoreReport } from '../../core/cluster/recovery/store-report.ts';
-import { firstTimeline } from '../../core/cluster/recovery/cluster-timeline.ts';
 import type { ProposalOutcome } from '../../core/cluster/replica/replica-input.ts';
 import { emptyNodeContents, readNodes, readRecords, registeredNodes } from './cluster-reads.ts';
 import { emptyData, placementChange, writeChange } from './cluster-transactions.ts';

@@ -1,15 +1,15 @@
 import { assert } from '../../core/assert.ts';
 import type {
-  NodeAnnouncement,
-  RecoveryRequest,
-  WaitReason,
-} from '../../core/cluster/recovery/store-admission.ts';
-import type {
   CatalogExtension,
   PartitionRevival,
   RecoveredStore,
   Timeline,
 } from '../../core/cluster/recovery/cluster-timeline.ts';
+import type {
+  NodeAnnouncement,
+  RecoveryRequest,
+  WaitReason,
+} from '../../core/cluster/recovery/store-admission.ts';
 import type { InSyncMember, PartitionRecord } from '../../core/cluster/replica/partition-record.ts';
 import type { RegisteredStore } from '../../core/cluster/replica/store-identity.ts';
 import type { ClusterRecord, ControllerSeat } from '../coordinator.ts';

@@ -29,6 +29,7 @@ import {
   type TopicRecord,
   type UserRecord,
 } from './catalog-record.ts';
+import { QuotaIndex } from './quotas.ts';
 import {
   GrantRecords,
   IndexedRecords,
@@ -36,7 +37,6 @@ import {
   SessionRecords,
   UserRecords,
 } from './record-collections.ts';
-import { QuotaIndex } from './quotas.ts';
 
 export interface ClusterIdentity {
   readonly id: string;

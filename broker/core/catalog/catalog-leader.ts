@@ -1,9 +1,9 @@
 import type { IEntry } from '../../../proto/log/log-messages.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
-import type { InputOf, PartitionEffect, RefusedOutcome } from '../partition/partition-input.ts';
 import { CommitWaiters } from '../partition/commit-waiters.ts';
-import { isClientEntry, isKnownEntry } from './entry-predicates.ts';
+import type { InputOf, PartitionEffect, RefusedOutcome } from '../partition/partition-input.ts';
 import type { CatalogState } from './catalog-state.ts';
+import { isClientEntry, isKnownEntry } from './entry-predicates.ts';
 import { timeOfClientEntry } from './mqtt-session-changes.ts';
 import { refuseBeyondQuota } from './quotas.ts';
 import { validateAndExpandEntry } from './validate-entry.ts';

@@ -4,8 +4,8 @@ import * as assert from 'uvu/assert';
 import { levelNeededBy } from '../../../proto/log/feature-level.ts';
 import { Entry, type IEntry } from '../../../proto/log/log-messages.ts';
 import { defaultGroupOptions } from '../groups/group-options.ts';
-import { isKnownEntry } from './entry-predicates.ts';
 import { CatalogState } from './catalog-state.ts';
+import { isKnownEntry } from './entry-predicates.ts';
 
 const options = defaultGroupOptions;
 const bytes = (...values: number[]) => Uint8Array.from(values);

@@ -8,7 +8,6 @@ import type { StateMachine, StatePart } from '../log/state-machine.ts';
 import { topicOfFilter } from '../routing/topic-filter.ts';
 import { scheduleOf } from '../schedules/schedule-record.ts';
 import { CatalogContents, type RemovableRecord } from './catalog-contents.ts';
-import { hasExpectedVersion, isClientEntry, mayRevokePermissions } from './entry-predicates.ts';
 import {
   type CatalogRecord,
   checkpointKeyOf,
@@ -26,6 +25,7 @@ import {
   topicRecordOf,
   userRecordOf,
 } from './catalog-record.ts';
+import { hasExpectedVersion, isClientEntry, mayRevokePermissions } from './entry-predicates.ts';
 import { clientChangeOf, placementsFor } from './mqtt-session-changes.ts';
 import { changedUser } from './quotas.ts';
 import { type RecentChange, RecentChanges } from './recent-changes.ts';

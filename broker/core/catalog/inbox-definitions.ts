@@ -1,9 +1,9 @@
 import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { IInboxDefined } from '../../../proto/log/log-messages.ts';
-import type { MqttSessionRecord } from '../mqtt/mqtt-session-record.ts';
-import { isPartitionOfRoute } from '../mqtt/mqtt-session-records.ts';
 import type { Inbox } from '../mqtt/inbox.ts';
 import { type Inboxes, qos0Rules } from '../mqtt/inboxes.ts';
+import type { MqttSessionRecord } from '../mqtt/mqtt-session-record.ts';
+import { isPartitionOfRoute } from '../mqtt/mqtt-session-records.ts';
 import type { CatalogState } from './catalog-state.ts';
 
 /**

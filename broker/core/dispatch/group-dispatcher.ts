@@ -4,10 +4,11 @@ import { type DataPartitionState, messageSize } from '../groups/data-partition-s
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { OffsetRun } from '../groups/offset-index.ts';
 import type { ChosenMessage } from '../groups/order/delivery-lane.ts';
-import { readyMatchRequestOf } from '../postpone/rule-match-request.ts';
 import type { PostponeRule } from '../postpone/postpone-rule.ts';
 import { readyCount } from '../postpone/postponed-messages.ts';
+import { readyMatchRequestOf } from '../postpone/rule-match-request.ts';
 import { BacklogReader } from './backlog-reader.ts';
+import { decodePickedMessages, expiredAmong, type ReadRow } from './decode-picked-messages.ts';
 import type { ActionSink, DispatchAction, DispatchContext } from './dispatch-context.ts';
 import { ExpiryScan } from './expiry-scan.ts';
 import { grantLease, type PickedMessage } from './leases/grant-lease.ts';
@@ -16,7 +17,6 @@ import { LeaseTable } from './leases/lease-table.ts';
 import type { LeaseClaim } from './leases/lease-token.ts';
 import { groupCapacity, keyCapacity } from './limits/delivery-limits.ts';
 import { MessagePicker } from './message-picker.ts';
-import { decodePickedMessages, expiredAmong, type ReadRow } from './decode-picked-messages.ts';
 import type { DeliveryCandidate } from './next-offsets-buffer.ts';
 import { ReceiveMemoryAllocator } from './receive-memory-allocator.ts';
 

@@ -34,8 +34,8 @@ import {
   openParts,
 } from './miscount-repair.ts';
 import type { OrderIndex } from './order/order-index.ts';
-import { noneTakenBack, withTakeBack } from './taken-back-messages.ts';
 import type { StateSize } from './state-size.ts';
+import { noneTakenBack, withTakeBack } from './taken-back-messages.ts';
 
 /**
  * A subscription's running seek (group-seek.ts). It skips a message if offset < `from` or timestamp

@@ -1,8 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
-import { GroupLocks, type WaitingRequest } from './group-locks.ts';
 import { CommitWaiters } from './commit-waiters.ts';
+import { GroupLocks, type WaitingRequest } from './group-locks.ts';
 import { OneQueueLeader } from './test/one-queue-leader.ts';
 
 function createLocks() {

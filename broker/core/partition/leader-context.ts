@@ -30,13 +30,13 @@ import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
 import type { AdmissionGate } from '../postpone/admission-gate.ts';
 import type { RuleMatchRequest } from '../postpone/rule-match-request.ts';
+import { CommitWaiters } from './commit-waiters.ts';
+import { EntryReadQueue } from './entry-read-queue.ts';
 import { GroupLocks } from './group-locks.ts';
 import { FailureStreaks } from './leases/failure-streaks.ts';
 import { BacklogLimits } from './overflow/backlog-limits.ts';
 import type { PartitionEffect, ReadRequester, ReplyValue } from './partition-input.ts';
-import { CommitWaiters } from './commit-waiters.ts';
 import { DebounceDeadlines } from './publish/debounce-deadlines.ts';
-import { EntryReadQueue } from './entry-read-queue.ts';
 import {
   expiredEntry,
   type PostponedMessage,

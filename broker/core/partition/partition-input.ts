@@ -7,9 +7,9 @@ import type {
   IMovedLetter,
 } from '../../../proto/log/log-messages.ts';
 import type { DefinitionChanges } from '../catalog/definition-changes.ts';
+import type { ReadRow } from '../dispatch/decode-picked-messages.ts';
 import type { LeaseGrant, LeaseHolder, WaitingConsumer } from '../dispatch/leases/lease.ts';
 import type { LeaseClaim } from '../dispatch/leases/lease-token.ts';
-import type { ReadRow } from '../dispatch/decode-picked-messages.ts';
 import type { IncidentChange } from '../groups/incident-records.ts';
 import type { OffsetRun } from '../groups/offset-index.ts';
 import type { AppendedEntries } from '../log/partition-log.ts';

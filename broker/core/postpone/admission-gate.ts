@@ -1,7 +1,7 @@
 import type { LeaseTable } from '../dispatch/leases/lease-table.ts';
-import { takeFirst } from '../take-first.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { ChoiceContext, ChosenMessage } from '../groups/order/delivery-lane.ts';
+import { takeFirst } from '../take-first.ts';
 import { hasConditions } from './postpone-rule.ts';
 import { isStaged } from './postponed-messages.ts';
 import { RuleConditions } from './rule-conditions.ts';

@@ -2,8 +2,8 @@ import { limits } from '../../../proto/limits.ts';
 import { Entry, type IFilledMessage, type IMessage } from '../../../proto/log/log-messages.ts';
 import { undatedAt } from '../../../proto/shared/postponement.ts';
 import { scanLimit } from '../dispatch/backlog-reader.ts';
-import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import type { ReadRow } from '../dispatch/decode-picked-messages.ts';
+import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { DueMessages } from '../partition/due-messages.ts';
 import type { LeaderContext } from '../partition/leader-context.ts';
@@ -12,6 +12,10 @@ import type { InputOf } from '../partition/partition-input.ts';
 import type { PostponedMessage } from '../partition/settle-entries.ts';
 import { dueTimeUnder, SlotAllocator } from './due-times.ts';
 import { KeyExpiryTimes, mayHaveJoinedLate } from './key-expiry-times.ts';
+import { followsTtl, hasConditions, type PostponeRule } from './postpone-rule.ts';
+import type { Stager } from './postponed-message-stager.ts';
+import { postponedAt, ruleById } from './postponed-messages.ts';
+import { RuleChanges } from './rule-changes.ts';
 import {
   type CheckedMessage,
   hasWaited,
@@ -19,11 +23,7 @@ import {
   type RuleMatchResult,
   readyMatchRequestOf,
 } from './rule-match-request.ts';
-import { followsTtl, hasConditions, type PostponeRule } from './postpone-rule.ts';
-import { postponedAt, ruleById } from './postponed-messages.ts';
-import { RuleChanges } from './rule-changes.ts';
 import { RuleSweep, type SweepPurpose } from './rule-sweep.ts';
-import type { Stager } from './postponed-message-stager.ts';
 
 /** The delay before trying again to end a rule whose time is over. */
 const againMs = 1_000;

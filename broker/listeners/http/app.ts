@@ -9,8 +9,8 @@ import Fastify, {
 } from 'fastify';
 import { identityHeader, identityText } from '../../../proto/http/broker-identity.ts';
 import { limits } from '../../../proto/limits.ts';
-import type { ListenerContext } from '../listener.ts';
 import { datedResponses } from '../address-and-tls-setup.ts';
+import type { ListenerContext } from '../listener.ts';
 import { acceptPackedBatches } from './bodies/packed-batch.ts';
 import {
   buildExactValidator,

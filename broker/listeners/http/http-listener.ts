@@ -1,6 +1,5 @@
 import type { Server } from 'node:https';
 import type { Socket } from 'node:net';
-import type { Listener, ListenerContext, TlsFiles } from '../listener.ts';
 import {
   readServerTls,
   requireTls,
@@ -8,6 +7,7 @@ import {
   toListenAddress,
   toListenError,
 } from '../address-and-tls-setup.ts';
+import type { Listener, ListenerContext, TlsFiles } from '../listener.ts';
 import { buildApp } from './app.ts';
 
 /** Serves the application that `build` returns, with TLS if `files` are given. */

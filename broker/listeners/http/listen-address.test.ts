@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ListenError } from '../listener.ts';
 import { toListenAddress } from '../address-and-tls-setup.ts';
+import { ListenError } from '../listener.ts';
 
 const read = (url: string, insecure = false) => toListenAddress(new URL(url), { insecure });
 const reasonOf = (url: string): string => {

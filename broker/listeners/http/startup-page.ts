@@ -3,7 +3,6 @@ import { createServer, type RequestListener } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
 import { errorCatalogue } from '../../../proto/error-catalogue.ts';
 import { identityHeader, identityText } from '../../../proto/http/broker-identity.ts';
-import type { ListenerContext } from '../listener.ts';
 import {
   datedResponses,
   readServerTls,
@@ -11,6 +10,7 @@ import {
   toListenAddress,
   toListenError,
 } from '../address-and-tls-setup.ts';
+import type { ListenerContext } from '../listener.ts';
 
 /** How long a closed page still responds on its open connections. */
 const lastResponsesMs = 1_000;

@@ -1,7 +1,7 @@
 import { matchesMqttFilter } from '../../../proto/shared/text/topics/mqtt-names.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
-import { type ApplicationMessage, MqttError } from './packets/packet.ts';
 import { Publication } from './message-conversion.ts';
+import { type ApplicationMessage, MqttError } from './packets/packet.ts';
 
 /** The most bridge states that a node shows, in all and for one user. */
 export const bridgeStatesMax = { node: 1_000, user: 100 };

@@ -13,6 +13,7 @@ import { ClientStats } from './client-stats.ts';
 import type { ConnectionHandler, MqttConnection } from './connection.ts';
 import { IncomingPublishes } from './incoming-publishes.ts';
 import type { LiveDelivery } from './live-delivery.ts';
+import { toStored } from './message-conversion.ts';
 import { type MqttContext, revivedError } from './mqtt-context.ts';
 import { heapBytes, mqttLimits, packetBytesOf } from './mqtt-limits.ts';
 import { Outbox } from './outbox.ts';
@@ -31,7 +32,6 @@ import {
   type UnsubscribePacket,
 } from './packets/packet.ts';
 import type { PacketReader } from './packets/packet-reader.ts';
-import { toStored } from './message-conversion.ts';
 import { ClientSubscriptions } from './subscriptions.ts';
 
 /** The node-wide services that a client uses. */

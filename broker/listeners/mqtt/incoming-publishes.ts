@@ -3,11 +3,11 @@ import type { SendResult } from '../../router/messages/message-types.ts';
 import type { MqttMessage, MqttResult } from '../../router/mqtt/mqtt-topics.ts';
 import { type BridgeConnectionStates, bridgeStateName } from './bridge-connection-states.ts';
 import type { ClientState } from './client-state.ts';
+import { toStored } from './message-conversion.ts';
 import { toMqttError } from './mqtt-context.ts';
 import { heapBytes, messageOverheadBytes, mqttLimits } from './mqtt-limits.ts';
 import { encodeAck, encodeRefusal } from './packets/encode.ts';
 import { MqttError, type PublishPacket, protocolError } from './packets/packet.ts';
-import { toStored } from './message-conversion.ts';
 import { recordDrop } from './report-drops.ts';
 
 interface Received {

@@ -4,13 +4,13 @@ import { FilterTrie } from '../../core/routing/filter-trie.ts';
 import { anyLevels, oneLevel } from '../../core/routing/topic-filter.ts';
 import type { LiveMessage, LiveReader } from '../../router/mqtt/mqtt-topics.ts';
 import { BridgeConnectionStates } from './bridge-connection-states.ts';
-import type { MqttContext } from './mqtt-context.ts';
-import { Publication } from './message-conversion.ts';
 import {
   type FilterSubscription,
   type LiveSubscriber,
   mergeFilterOptions,
 } from './live-subscriber.ts';
+import { Publication } from './message-conversion.ts';
+import type { MqttContext } from './mqtt-context.ts';
 
 /**
  * Splits a name or filter for the trie. The trie gives `*` and a leading `$` a meaning that MQTT

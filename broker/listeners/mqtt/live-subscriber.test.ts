@@ -4,11 +4,11 @@ import { MqttCounts } from '../../metrics/mqtt-counts.ts';
 import type { LiveMessage, LiveReader } from '../../router/mqtt/mqtt-topics.ts';
 import { NodeMemory } from '../../runtime/node-memory.ts';
 import { ClientStats } from './client-stats.ts';
+import { LiveSubscriber } from './live-subscriber.ts';
+import { Publication } from './message-conversion.ts';
 import { mqttLimits } from './mqtt-limits.ts';
 import { OutgoingMemory } from './outgoing-memory.ts';
 import type { MqttError, Qos } from './packets/packet.ts';
-import { Publication } from './message-conversion.ts';
-import { LiveSubscriber } from './live-subscriber.ts';
 
 const payload = Buffer.alloc(mqttLimits.queuedBytesMax);
 const log = ['home/a', 'home/a', 'home/b'].map(

@@ -5,13 +5,13 @@ import {
 } from '../../../proto/shared/text/topics/mqtt-names.ts';
 import type { LiveMessage, LiveReader } from '../../router/mqtt/mqtt-topics.ts';
 import type { ClientState } from './client-state.ts';
+import { type LogPosition, Publication, type ReceiverFields } from './message-conversion.ts';
 import { revivedError } from './mqtt-context.ts';
 import { mqttLimits } from './mqtt-limits.ts';
 import type { AckStep, MessageSupplier } from './outbox.ts';
 import { memoryOf, smallBytes } from './outgoing-memory.ts';
 import { isTopicName } from './packets/decode.ts';
 import { MqttError, type Qos } from './packets/packet.ts';
-import { type LogPosition, Publication, type ReceiverFields } from './message-conversion.ts';
 
 /**
  * The options of one filter, or the combined options of all of a client's filters that match a

@@ -6,8 +6,6 @@ import * as net from 'node:net';
 import * as tls from 'node:tls';
 import { createWebSocketStream, WebSocketServer } from 'ws';
 import { systemAfter, withinTime } from '../../runtime/time/clock.ts';
-import type { ListenerContext, OpenListener } from '../listener.ts';
-import { createPingResponder } from '../ping-responder.ts';
 import {
   datedResponses,
   readServerTls,
@@ -16,6 +14,8 @@ import {
   toListenAddress,
   toListenError,
 } from '../address-and-tls-setup.ts';
+import type { ListenerContext, OpenListener } from '../listener.ts';
+import { createPingResponder } from '../ping-responder.ts';
 import type { MqttTransport, RemoteEnd } from './connection.ts';
 import { certifiedUserOf } from './log-in.ts';
 import { mqttLimits } from './mqtt-limits.ts';

@@ -2,11 +2,11 @@ import { randomInt } from 'node:crypto';
 import type { BudgetReservation } from '../../core/memory/memory-budget.ts';
 import type { ClientStats } from './client-stats.ts';
 import type { MqttConnection } from './connection.ts';
+import type { Publication, ReceiverFields } from './message-conversion.ts';
 import type { MqttContext } from './mqtt-context.ts';
 import { heapBytes, mqttLimits } from './mqtt-limits.ts';
 import { encodeAck } from './packets/encode.ts';
 import { type AckPacket, protocolError, reasonCodes } from './packets/packet.ts';
-import type { Publication, ReceiverFields } from './message-conversion.ts';
 
 /**
  * A client's response to a message. `refused` is a PUBREC with a failure code, which ends the

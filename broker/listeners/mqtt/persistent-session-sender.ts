@@ -6,10 +6,10 @@ import type { ClientSession } from '../../router/mqtt/client-session.ts';
 import type { SessionMessage } from '../../router/mqtt/partition-inbox-client.ts';
 import type { InboxSteps, SessionInbox } from '../../router/mqtt/session-inbox.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
+import { type LogPosition, Publication, type ReceiverFields } from './message-conversion.ts';
 import { heapBytes } from './mqtt-limits.ts';
 import type { AckStep, MessageSupplier, Outbox } from './outbox.ts';
 import { memoryOf, type OutgoingMemory } from './outgoing-memory.ts';
-import { type LogPosition, Publication, type ReceiverFields } from './message-conversion.ts';
 
 /** The parts of a connected client that the delivery of its persistent session uses. */
 export interface PersistentSessionClient {

@@ -5,12 +5,12 @@ import type { Delivery, SettleRequest } from '../../router/messages/message-type
 import type { SharedSubscription } from '../../router/mqtt/shared-subscriptions.ts';
 import { sleepOn, systemAfter } from '../../runtime/time/clock.ts';
 import type { ClientState } from './client-state.ts';
+import { type FilterOptions, receiverFieldsOf } from './live-subscriber.ts';
+import { Publication } from './message-conversion.ts';
 import { toMqttError } from './mqtt-context.ts';
 import type { MessageSupplier } from './outbox.ts';
 import { budgetWaitText, memoryOf } from './outgoing-memory.ts';
 import type { Qos } from './packets/packet.ts';
-import { Publication } from './message-conversion.ts';
-import { type FilterOptions, receiverFieldsOf } from './live-subscriber.ts';
 
 /** The time after which other members get the messages of a member whose node died. */
 const leaseMs = 15_000;

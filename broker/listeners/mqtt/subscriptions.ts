@@ -5,6 +5,14 @@ import { canonicalFiltersOf } from '../../core/routing/topic-filter.ts';
 import type { Positions } from '../../router/mqtt/mqtt-topics.ts';
 import type { ClientState } from './client-state.ts';
 import type { LiveDelivery } from './live-delivery.ts';
+import {
+  type FilterOptions,
+  type FilterSubscription,
+  isSystemTopic,
+  LiveSubscriber,
+  receiverFieldsOf,
+} from './live-subscriber.ts';
+import { Publication } from './message-conversion.ts';
 import { toMqttError } from './mqtt-context.ts';
 import { heapBytes, mqttLimits } from './mqtt-limits.ts';
 import { encodeSuback, encodeUnsuback } from './packets/encode.ts';
@@ -17,16 +25,8 @@ import {
   type SubscribePacket,
   type UnsubscribePacket,
 } from './packets/packet.ts';
-import { Publication } from './message-conversion.ts';
 import { PersistentSessionSender } from './persistent-session-sender.ts';
 import { SharedConsumer } from './shared-consumer.ts';
-import {
-  type FilterOptions,
-  type FilterSubscription,
-  isSystemTopic,
-  LiveSubscriber,
-  receiverFieldsOf,
-} from './live-subscriber.ts';
 import { forEachTimeSliced } from './time-sliced-loop.ts';
 
 /** A filter in force, and the object that delivers its messages. */

@@ -8,6 +8,7 @@ import { sqsConsumerPrefix } from '../../../proto/shared/diagnosis/sqs-workers.t
 import type { FoundAccessKey } from '../../auth/access-keys.ts';
 import type { Identity } from '../../auth/auth.ts';
 import { BrokerError } from '../../core/broker-error.ts';
+import { requireTls } from '../address-and-tls-setup.ts';
 import { auditedFields } from '../audited-fields.ts';
 import { createFastify } from '../http/app.ts';
 import { openHttpListener } from '../http/http-listener.ts';
@@ -16,7 +17,6 @@ import { addLifecycleHooks } from '../http/request-middleware.ts';
 import { countResponse } from '../http/unsent-responses.ts';
 import type { OpenListener } from '../listener.ts';
 import type { NodeContext } from '../plugin-session.ts';
-import { requireTls } from '../address-and-tls-setup.ts';
 import { decodeRequest } from './decode-request.ts';
 import { encodeError, encodeResult, type SqsResult } from './encode-response.ts';
 import { attributeNames } from './queue-attributes.ts';

@@ -1,7 +1,7 @@
 import { Client, credentials, type Metadata, type ServiceError } from '@grpc/grpc-js';
+import { asBuffer, clientOptions, peerService } from '../grpc-service-definition.ts';
 import type { PeerTls } from '../peer-credentials.ts';
 import { identityMetadata } from '../peer-identity.ts';
-import { asBuffer, clientOptions, peerService } from '../grpc-service-definition.ts';
 import { peerSettings } from '../peer-settings.ts';
 
 /** A hand-driven peer that can send any bytes to a node. */

@@ -6,7 +6,6 @@ import { sumOf } from '../../../proto/shared/sum.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { type Actor, may } from '../../core/catalog/access/authorize.ts';
 import { isAllowed, isVisibleTo } from '../../core/catalog/access/resource-access.ts';
-import { timesByStep } from '../../runtime/charts/wait-and-run-times.ts';
 import {
   type ChartPart,
   chartPart,
@@ -14,6 +13,7 @@ import {
   markersMax,
 } from '../../runtime/charts/read-charts.ts';
 import { causesMax, keptSeconds, sameMarkerMs } from '../../runtime/charts/time-series.ts';
+import { timesByStep } from '../../runtime/charts/wait-and-run-times.ts';
 import { chartQuery } from '../../runtime/queries/piggybacked-queries.ts';
 import type { CatalogService, RecordOf, ResourceKind } from '../catalog-service.ts';
 import type { EventsView } from '../events/gather-events.ts';

@@ -30,8 +30,8 @@ import { troubledGroupsQuery } from '../../runtime/queries/piggybacked-queries.t
 import type { CatalogService } from '../catalog-service.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import { LeaderSurvey } from '../lists/leader-survey.ts';
-import { reasonsOf } from '../lists/resource-views.ts';
 import { fullQuotasFor } from '../lists/read-statistics.ts';
+import { reasonsOf } from '../lists/resource-views.ts';
 import type { MqttClientService } from '../mqtt/client-service.ts';
 import type { PartitionPort } from '../partition-ports.ts';
 import { CauseCollector, type CauseSubject, withWorstGroups } from './cause-collector.ts';

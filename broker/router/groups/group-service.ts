@@ -58,8 +58,8 @@ import type {
 import { type FinishedPage, type FinishedQuery, readFinished } from '../messages/read-finished.ts';
 import { browseMessages, storedMessage } from '../messages/read-messages.ts';
 import { type LeasedMessage, receiveMessages } from '../messages/receive-messages.ts';
-import { refusal } from '../messages/send-messages.ts';
 import { resultAcks } from '../messages/result-acks.ts';
+import { refusal } from '../messages/send-messages.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
 import { type GroupPatch, toGroupOptions, withCheckedTargets } from './group-options.ts';
 import type { GroupCalls, PurgeScope } from './group-types.ts';

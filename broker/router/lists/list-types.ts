@@ -1,12 +1,12 @@
-import type { Traffic } from '../../../proto/http/common-schemas.ts';
 import type { History, HistoryQuery } from '../../../proto/http/chart-history.ts';
+import type { Traffic } from '../../../proto/http/common-schemas.ts';
+import type { WhyQuery } from '../../../proto/http/group-diagnosis.ts';
 import type { BrokerIncidentsQuery } from '../../../proto/http/incidents.ts';
 import type {
   PartitionContents,
   PartitionContentsQuery,
 } from '../../../proto/http/partition-contents.ts';
 import type { PermissionsQuery, Rights } from '../../../proto/http/users.ts';
-import type { WhyQuery } from '../../../proto/http/group-diagnosis.ts';
 import type { Reason } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import type {
   BrokerIncidents,

@@ -1,8 +1,8 @@
 import { type AccessAction, type AccessRule, accessTable } from '../../../proto/access-table.ts';
+import type { WhyQuery } from '../../../proto/http/group-diagnosis.ts';
 import type { BrokerIncidentsQuery } from '../../../proto/http/incidents.ts';
 import type { PartitionContentsQuery } from '../../../proto/http/partition-contents.ts';
 import type { PermissionsQuery, Rights } from '../../../proto/http/users.ts';
-import type { WhyQuery } from '../../../proto/http/group-diagnosis.ts';
 import type { Reason } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';

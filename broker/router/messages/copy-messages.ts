@@ -20,10 +20,10 @@ import { requireJournalCapacity } from '../../runtime/store/journal.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import { checkFields, invalidField } from '../input-checks.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
-import { isSameAccount } from './sender-checks.ts';
 import type { SendResult } from './message-types.ts';
 import { storedMessage } from './read-messages.ts';
 import { refusal, resultOf, toEntry } from './send-messages.ts';
+import { isSameAccount } from './sender-checks.ts';
 
 export type CopyResult = SendResult & { readonly withoutId?: true };
 

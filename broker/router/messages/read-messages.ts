@@ -27,13 +27,13 @@ import { formatCursor, parseCursor } from '../lists/cursor.ts';
 import type { SearchedPage } from '../lists/list-types.ts';
 import type { PartitionPort } from '../partition-ports.ts';
 import type { ReadTopic, TopicMessage } from '../topics/topic-types.ts';
-import { isSentBy } from './sender-checks.ts';
 import type {
   BrowsedMessage,
   BrowseMessages,
   MessageStatus,
   StoredMessage,
 } from './message-types.ts';
+import { isSentBy } from './sender-checks.ts';
 
 export function storedMessage(partition: number, offset: number, entry: IEntry): StoredMessage {
   const message = entry.message!;

@@ -19,8 +19,8 @@ import { isAddress, topicRefusal, withPrivatePrefix } from '../../core/routing/t
 import { requireJournalCapacity } from '../../runtime/store/journal.ts';
 import { type CatalogService, isUnknownName } from '../catalog-service.ts';
 import type { PartitionPort } from '../partition-ports.ts';
-import { limitReplacing } from './sender-checks.ts';
 import type { MessageToSend, SendIdentity, SendRefusal, SendResult } from './message-types.ts';
+import { limitReplacing } from './sender-checks.ts';
 
 /**
  * The messages of a request that go to one partition. `indexes` are their positions in the request.

@@ -2,12 +2,12 @@ import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { IWill } from '../../../proto/log/log-messages.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
+import type { InboxCounts } from '../../core/mqtt/inbox.ts';
 import {
   clientName,
   type MqttSessionRecord,
   splitName,
 } from '../../core/mqtt/mqtt-session-record.ts';
-import type { InboxCounts } from '../../core/mqtt/inbox.ts';
 import { BatchedTask } from '../../runtime/batched-task.ts';
 import type { NewMqttConnection } from '../../runtime/membership/peer-network.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
@@ -16,8 +16,8 @@ import { ignoreRefusal, retryWhileTemporary } from '../topics/retry-temporary-er
 import { ClientSession, type OnEnded, type SessionHost } from './client-session.ts';
 import { ConnectionRecorder } from './connection-recorder.ts';
 import { DeviceProblemTracker } from './device-problem-tracker.ts';
-import { PartitionInboxClient } from './partition-inbox-client.ts';
 import type { MqttMessage, MqttTopics } from './mqtt-topics.ts';
+import { PartitionInboxClient } from './partition-inbox-client.ts';
 import { SessionRouteUpdater } from './session-route-updater.ts';
 import { nodeGoneMs, SessionSweeper } from './session-sweeper.ts';
 import {

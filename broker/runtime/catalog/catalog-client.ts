@@ -6,8 +6,8 @@ import { CoalescedTask } from '../coalesced-task.ts';
 import type { Membership } from '../membership/membership.ts';
 import type { PeerCalls } from '../membership/peer-calls.ts';
 import type { CatalogRunner } from '../partition/partition-runner.ts';
-import { unwrapCountReply } from '../unwrap-count-reply.ts';
 import { type After, withinTime } from '../time/clock.ts';
+import { unwrapCountReply } from '../unwrap-count-reply.ts';
 import type { FeatureLevel } from './feature-level.ts';
 
 /** How long a call waits for this node's replica of the catalog to reach an offset. */

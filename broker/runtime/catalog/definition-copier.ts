@@ -2,8 +2,8 @@ import { BrokerError } from '../../core/broker-error.ts';
 import { definitionChanges } from '../../core/catalog/definition-changes.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 import type { QueueRunner } from '../partition/partition-runner.ts';
-import { unwrapCountReply } from '../unwrap-count-reply.ts';
 import type { Clock } from '../time/clock.ts';
+import { unwrapCountReply } from '../unwrap-count-reply.ts';
 
 /**
  * Interval at which partition leaders copy changed queue, topic and subscription definitions

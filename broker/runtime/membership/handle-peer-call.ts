@@ -10,8 +10,8 @@ import { cancelHandOver, handOverLeases, type LeadingNode } from '../partition/l
 import type { CatalogRunner, QueueRunner } from '../partition/partition-runner.ts';
 import { publishInParts } from '../partition/publish-in-parts.ts';
 import type { PartitionQuery } from '../queries/partition-query.ts';
-import { unwrapCountReply } from '../unwrap-count-reply.ts';
 import { requireJournalCapacity } from '../store/journal.ts';
+import { unwrapCountReply } from '../unwrap-count-reply.ts';
 import type { BacklogNotifier } from '../waiting/backlog-notifier.ts';
 import type { Membership } from './membership.ts';
 import type { NodeDescription } from './node-description.ts';

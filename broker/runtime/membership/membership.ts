@@ -21,12 +21,12 @@ import type {
   NodeReport,
 } from '../../core/cluster/controller/controller-view.ts';
 import { missingNodes, wantedReplicaCount } from '../../core/cluster/controller/expected-nodes.ts';
+import { writableBytes } from '../../core/cluster/replica/partition-disk-space.ts';
 import {
   type PartitionRecord,
   remainingMembers,
   type VersionedRecord,
 } from '../../core/cluster/replica/partition-record.ts';
-import { writableBytes } from '../../core/cluster/replica/partition-disk-space.ts';
 import { CoalescedTask } from '../coalesced-task.ts';
 import type { ClusterState } from '../events/event-detector.ts';
 import type { EventLog } from '../events/event-log.ts';

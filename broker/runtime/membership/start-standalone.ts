@@ -5,8 +5,8 @@ import {
   StorageError,
   type StorageIdentity,
 } from '../../../storage-adapters/storage-adapter.ts';
-import { emptyMetadata } from '../../core/cluster/recovery/member-metadata.ts';
 import { aloneTimeline, recoveryEpochAbove } from '../../core/cluster/recovery/cluster-timeline.ts';
+import { emptyMetadata } from '../../core/cluster/recovery/member-metadata.ts';
 import { replicasOf, StoreMetadata } from '../store/store-metadata.ts';
 import type { BaseNodeOptions } from './join-cluster.ts';
 

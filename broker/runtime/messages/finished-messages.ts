@@ -6,9 +6,9 @@ import type { FinishedRow, QueryOf, QueryResults } from '../queries/partition-qu
 import { buildPage, groupIn, type QuerySource, readAtOnce } from '../queries/query-source.ts';
 import { type RowSearch, timeSlicedSearch } from '../queries/time-sliced-search.ts';
 import { readLast } from '../topics/topic-pages.ts';
-import { isOwnRow, lastCandidates } from './scan-group-history.ts';
-import { endOfOutcome } from './message-end-search.ts';
 import { endSearchOf } from './await-message-ends.ts';
+import { endOfOutcome } from './message-end-search.ts';
+import { isOwnRow, lastCandidates } from './scan-group-history.ts';
 
 /**
  * Lists a page of the acked, expired and dropped messages of a group, newest first. The page begins

@@ -21,8 +21,8 @@ import {
 } from '../queries/query-source.ts';
 import { readNonMessages } from '../queries/time-sliced-reader.ts';
 import { offsetsFrom } from '../store/stored-offsets.ts';
-import { keyPositionOf, postponedFields } from './browse-group.ts';
 import { endSearchOf } from './await-message-ends.ts';
+import { keyPositionOf, postponedFields } from './browse-group.ts';
 import { droppedReasons, messageEventOf } from './message-event.ts';
 import { polledJobCacheOf } from './polled-job-cache.ts';
 

@@ -1,8 +1,8 @@
 import type { StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
 import type { ReadRow } from '../../core/dispatch/decode-picked-messages.ts';
 import type { EffectOf, PartitionInput } from '../../core/partition/partition-input.ts';
-import type { RuleMatchRequest } from '../../core/postpone/rule-match-request.ts';
 import { matchRule } from '../../core/postpone/match-rule.ts';
+import type { RuleMatchRequest } from '../../core/postpone/rule-match-request.ts';
 import type { SkippableMessages } from '../../core/topics/skippable-messages.ts';
 import { TimeSliceQueue, TimeSlicer } from '../queries/time-sliced-reader.ts';
 import type { ReadAhead } from '../store/read-ahead.ts';

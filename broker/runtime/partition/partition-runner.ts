@@ -38,13 +38,13 @@ import { ReplicaTrouble } from '../store/store-loss.ts';
 import { DeferredPubacks } from './deferred-pubacks.ts';
 import { type ReadEffect, readCached, readStored } from './leader-reads.ts';
 import { LogStore } from './log-store.ts';
-import { grantsLease, PendingRequests, withoutLeases } from './pending-requests.ts';
 import type {
   CommonInput,
   LeaderMachine,
   PartitionFactory,
   RunnerDependencies,
 } from './partition-runner-interfaces.ts';
+import { grantsLease, PendingRequests, withoutLeases } from './pending-requests.ts';
 import { SendBatcher } from './send-batcher.ts';
 
 export type CatalogRunner = PartitionRunner<CatalogInput, CatalogState, CatalogLeader>;

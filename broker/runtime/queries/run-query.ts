@@ -12,13 +12,13 @@ import {
   workersOf,
 } from '../lists/partition-counts.ts';
 import { handleRankingQuery, measureQueue } from '../lists/rank-queues.ts';
+import { awaitMessageEnds } from '../messages/await-message-ends.ts';
 import { browseGroup } from '../messages/browse-group.ts';
 import { countGroupDeletions, countTopicDeletions } from '../messages/count-deletions.ts';
 import { findJob } from '../messages/find-job.ts';
 import { findJobsByPrefix } from '../messages/find-jobs-by-prefix.ts';
 import { finishedMessages, historyStart } from '../messages/finished-messages.ts';
 import { readLatest } from '../messages/latest-messages.ts';
-import { awaitMessageEnds } from '../messages/await-message-ends.ts';
 import { locateMessage, messageStatus } from '../messages/message-status.ts';
 import { endOfOlderJobs } from '../messages/older-unique-jobs.ts';
 import { matchesAmong, matchesPage } from '../messages/search-matches.ts';

@@ -11,6 +11,11 @@ import type {
   RegisteredNodes,
 } from '../../coordinator/coordinator.ts';
 import {
+  aloneTimeline,
+  firstTimeline,
+  type Timeline,
+} from '../../core/cluster/recovery/cluster-timeline.ts';
+import {
   isRestored,
   type MemberMetadata,
   newestRecords,
@@ -26,11 +31,6 @@ import {
   type WaitReason,
 } from '../../core/cluster/recovery/store-admission.ts';
 import type { StoreReport } from '../../core/cluster/recovery/store-report.ts';
-import {
-  aloneTimeline,
-  firstTimeline,
-  type Timeline,
-} from '../../core/cluster/recovery/cluster-timeline.ts';
 import type { VersionedRecord } from '../../core/cluster/replica/partition-record.ts';
 import {
   newestSettings,

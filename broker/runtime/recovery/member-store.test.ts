@@ -7,8 +7,8 @@ import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-a
 import { StorageError } from '../../../storage-adapters/storage-adapter.ts';
 import { CatalogState } from '../../core/catalog/catalog-state.ts';
 import { definitionChanges } from '../../core/catalog/definition-changes.ts';
-import { metadataOf } from '../../core/cluster/recovery/test/reports.ts';
 import type { RecoveredStore } from '../../core/cluster/recovery/cluster-timeline.ts';
+import { metadataOf } from '../../core/cluster/recovery/test/reports.ts';
 import { defaultGroupOptions } from '../../core/groups/group-options.ts';
 import { TestLeader } from '../../core/partition/test/test-leader.ts';
 import { markAsBackup } from '../store/store-metadata.ts';

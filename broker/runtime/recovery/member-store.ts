@@ -8,12 +8,12 @@ import {
   StorageError,
   type StorageIdentity,
 } from '../../../storage-adapters/storage-adapter.ts';
-import { emptyMetadata, type MemberMetadata } from '../../core/cluster/recovery/member-metadata.ts';
-import type { StoredLogEnd } from '../../core/cluster/recovery/store-admission.ts';
 import type {
   CatalogExtension,
   RecoveredStore,
 } from '../../core/cluster/recovery/cluster-timeline.ts';
+import { emptyMetadata, type MemberMetadata } from '../../core/cluster/recovery/member-metadata.ts';
+import type { StoredLogEnd } from '../../core/cluster/recovery/store-admission.ts';
 import { EpochStarts } from '../../core/log/epoch-starts.ts';
 import type { PartitionLog } from '../../core/log/partition-log.ts';
 import { readStoredCluster } from '../membership/stored-cluster.ts';

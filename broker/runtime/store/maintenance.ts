@@ -7,10 +7,10 @@ import type {
 import { BrokerError } from '../../core/broker-error.ts';
 import { DataPartitionState } from '../../core/groups/data-partition-state.ts';
 import { mustMoveAgain } from '../../core/groups/dead-letter-moves.ts';
-import type { HistoryLimits } from '../../core/log/retention-sampler.ts';
 import type { TrimPoint } from '../../core/log/log-history.ts';
 import type { PartitionLog } from '../../core/log/partition-log.ts';
 import type { PruneBatch } from '../../core/log/prunable-entries.ts';
+import type { HistoryLimits } from '../../core/log/retention-sampler.ts';
 import type { StateMachine, StatePart } from '../../core/log/state-machine.ts';
 import type { InputOf } from '../../core/partition/partition-input.ts';
 import type { Clock } from '../time/clock.ts';

@@ -16,9 +16,9 @@ import type { WorkerIdentity } from '../../../proto/shared/diagnosis/worker-name
 import type { LeaderCache } from '../membership/leader-cache.ts';
 import type { PeerCalls } from '../membership/peer-calls.ts';
 import type { After } from '../time/clock.ts';
-import { WaitingReceives } from './waiting-receives.ts';
-import type { BacklogNotice, WatchedGroup, WatchResponse } from './backlog-watch-protocol.ts';
 import { BacklogLongPoll } from './backlog-long-poll.ts';
+import type { BacklogNotice, WatchedGroup, WatchResponse } from './backlog-watch-protocol.ts';
+import { WaitingReceives } from './waiting-receives.ts';
 
 /** The interval at which leaders learn of changes among the waiting workers. */
 const reportMs = 1_000;

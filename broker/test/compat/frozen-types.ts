@@ -10,13 +10,13 @@ import type { LocalNode } from '../../../tui/commands/up/local-node.ts';
 import type { AccessClaims } from '../../auth/access-tokens.ts';
 import type { ClusterRecord, ControllerSeat } from '../../coordinator/coordinator.ts';
 import type { LiveContents, NodeContents } from '../../coordinator/zookeeper/znode-contents.ts';
+import type { Timeline } from '../../core/cluster/recovery/cluster-timeline.ts';
 import type { MemberMetadata } from '../../core/cluster/recovery/member-metadata.ts';
 import type {
   NodeAnnouncement,
   RecoveryRequest,
 } from '../../core/cluster/recovery/store-admission.ts';
 import type { StoreReport } from '../../core/cluster/recovery/store-report.ts';
-import type { Timeline } from '../../core/cluster/recovery/cluster-timeline.ts';
 import type { PartitionRecord } from '../../core/cluster/replica/partition-record.ts';
 import type { Findings } from '../../core/diagnosis/incidents/stored-findings.ts';
 import type * as main from '../../main.ts';

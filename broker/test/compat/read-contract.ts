@@ -3,8 +3,8 @@ import { connectionOptions, outputOptions } from '../../../tui/commands/common-o
 import { exitCodes } from '../../../tui/commands/exit-codes.ts';
 import type { Argument, Option } from '../../../tui/commands/option.ts';
 import { loadCommands } from '../../../tui/commands/registry.ts';
-import { nodeOptions } from '../../../tui/commands/serve/node-options.ts';
 import { variableName } from '../../../tui/commands/serve/env-and-config-file.ts';
+import { nodeOptions } from '../../../tui/commands/serve/node-options.ts';
 import { optionName } from '../../../tui/text/option-text.ts';
 import { nodeMetricTable, queueMetricTable } from '../../metrics/metric-table.ts';
 import { withHttpEdge } from '../rig/with-http-edge.ts';

@@ -7,6 +7,7 @@ import type {
   RegistrationOutcome,
 } from '../../coordinator/coordinator.ts';
 import { mayRegister } from '../../core/cluster/controller/expected-nodes.ts';
+import { firstTimeline, type Timeline } from '../../core/cluster/recovery/cluster-timeline.ts';
 import type { RecoveryChange } from '../../core/cluster/recovery/plan-recovery.ts';
 import type {
   CoordinatorView,
@@ -14,7 +15,6 @@ import type {
   RecoveryRequest,
 } from '../../core/cluster/recovery/store-admission.ts';
 import type { StoreReport } from '../../core/cluster/recovery/store-report.ts';
-import { firstTimeline, type Timeline } from '../../core/cluster/recovery/cluster-timeline.ts';
 import type {
   PartitionRecord,
   VersionedRecord,

@@ -6,25 +6,25 @@ import { rmSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { bytesText } from '../../../tui/text/number-text.ts';
+import { PreflightError, ProvisionError } from '../errors.ts';
 import {
   openCluster,
   requireInstalled,
   requireNoRestore,
   type ServerCluster,
 } from '../inspect-cluster.ts';
-import { PreflightError, ProvisionError } from '../errors.ts';
 import { inspect, type Server } from '../inspect-server.ts';
 import { interruptingSignals } from '../interruption.ts';
 import { prepareStorageTool } from '../releases.ts';
 import { RemoteCommandError } from '../remote-shell.ts';
 import { heldLevelOf } from '../server-files.ts';
+import { judgeFiles, missingFileText, type NodeWithoutFile } from './backup-coverage.ts';
 import { DraftSet, listSets } from './backup-directory.ts';
 import { type BackupSet, backupPathIn, defaultDirectory, verifyFiles } from './backup-set.ts';
 import { requireLaptopSpace } from './free-space.ts';
 import { describeSet, recordBackup } from './last-backup.ts';
 import { runWithWatchdog, type WatchedTask } from './parallel-tasks.ts';
 import { ServerProgress } from './server-progress.ts';
-import { judgeFiles, missingFileText, type NodeWithoutFile } from './backup-coverage.ts';
 import { closeInParallel, WorkDirectory } from './work-directory.ts';
 
 /** How long the preparation may take. It uploads the archive to servers of an older release. */

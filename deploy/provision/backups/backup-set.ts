@@ -1,9 +1,9 @@
 // A set is a directory with one backup file for each node, and a manifest that describes them.
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { type BackupFile, verifyFile } from './verify-backup-file.ts';
-import type { ServerProgress } from './server-progress.ts';
 import type { FileSelection, NodeWithoutFile } from './backup-coverage.ts';
+import type { ServerProgress } from './server-progress.ts';
+import { type BackupFile, verifyFile } from './verify-backup-file.ts';
 
 export const defaultDirectory = 'backups';
 

@@ -6,9 +6,9 @@ import type { Server } from '../inspect-server.ts';
 import { storeUrlOf } from '../server-files.ts';
 import { withoutLogin } from '../server-list.ts';
 import { confirm } from '../terminal.ts';
+import { missingFileText } from './backup-coverage.ts';
 import { findOtherClusters, type OldStore, type OtherCluster } from './inspect-replaced-store.ts';
 import type { RestorableSet } from './restorable-set.ts';
-import { missingFileText } from './backup-coverage.ts';
 
 /** @throws PreflightError unless the operator agrees */
 export async function confirmRestore(

@@ -1,7 +1,7 @@
 // Rebuilds ZooKeeper's records from the restored stores.
 import { startZooKeeper } from '../apply-changes.ts';
-import { type ServerCluster, zooKeepersOf } from '../inspect-cluster.ts';
 import { ProvisionError } from '../errors.ts';
+import { type ServerCluster, zooKeepersOf } from '../inspect-cluster.ts';
 import type { Server } from '../inspect-server.ts';
 import { stop } from '../node-services.ts';
 import { installedDirectory } from '../releases.ts';

@@ -2,7 +2,12 @@
 import { statSync } from 'node:fs';
 import { basename } from 'node:path';
 import { PreflightError } from '../errors.ts';
-import type { BackupFile } from './verify-backup-file.ts';
+import {
+  type FileSelection,
+  judgeFiles,
+  missingFileText,
+  type NodeWithoutFile,
+} from './backup-coverage.ts';
 import {
   type BackupSet,
   nodesWithFile,
@@ -10,12 +15,7 @@ import {
   type VerifySetOptions,
   verifyFiles,
 } from './backup-set.ts';
-import {
-  type FileSelection,
-  judgeFiles,
-  missingFileText,
-  type NodeWithoutFile,
-} from './backup-coverage.ts';
+import type { BackupFile } from './verify-backup-file.ts';
 
 /** How long a node keeps a moved replica by default. Files that are further apart may lack it. */
 const spreadMsMax = 15 * 60_000;

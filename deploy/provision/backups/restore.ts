@@ -9,8 +9,8 @@
 import { installServers, type ProvisionPlan, planChanges } from '../apply-changes.ts';
 import { ownArchive } from '../archives.ts';
 import { checkServers } from '../check-servers.ts';
-import { isSingle, openCluster, requireAllServers } from '../inspect-cluster.ts';
 import { PreflightError, ProvisionError } from '../errors.ts';
+import { isSingle, openCluster, requireAllServers } from '../inspect-cluster.ts';
 import type { Server } from '../inspect-server.ts';
 import { checkSettings, haveSettingsChanged, replaceSettings } from '../install.ts';
 import { recordStarted, recordStopped, stoppedText } from '../interruption.ts';
@@ -36,9 +36,9 @@ import {
 import { namesOf, printForServer } from '../terminal.ts';
 import { findSet } from './backup-directory.ts';
 import { defaultDirectory } from './backup-set.ts';
+import { blockNode, unblockNode } from './block-node-start.ts';
 import { confirmRestore } from './confirm-restore.ts';
 import { requireServerSpace } from './free-space.ts';
-import { blockNode, unblockNode } from './block-node-start.ts';
 import { examineStore, getsNewStore, type OldStore } from './inspect-replaced-store.ts';
 import { runInParallel } from './parallel-tasks.ts';
 import { recoverCluster, resetZooKeeper } from './recover-cluster.ts';

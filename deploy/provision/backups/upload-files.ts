@@ -8,10 +8,10 @@ import { join } from 'node:path';
 import { openStorage } from '../../../storage-adapters/open-storage.ts';
 import { ProvisionError } from '../errors.ts';
 import { readBytes, sha256 } from '../read-local-files.ts';
-import type { BackupFile } from './verify-backup-file.ts';
 import { backupPathIn } from './backup-set.ts';
 import { runInParallel, runWithWatchdog } from './parallel-tasks.ts';
 import { ServerProgress } from './server-progress.ts';
+import type { BackupFile } from './verify-backup-file.ts';
 import type { WorkDirectory } from './work-directory.ts';
 
 type Source = Pick<BackupFile, 'path' | 'bytes' | 'sha256'>;

@@ -2,8 +2,8 @@ import { adminPasswordVariable } from '../../../proto/node-settings.ts';
 import { describeOption, optionFlags } from '../../../tui/commands/parse-arguments.ts';
 import { storeCaVariable } from '../../../tui/commands/serve/ca-settings.ts';
 import { secretVariable } from '../../../tui/commands/serve/cluster-options.ts';
-import { nodeOptions } from '../../../tui/commands/serve/node-options.ts';
 import { variableName } from '../../../tui/commands/serve/env-and-config-file.ts';
+import { nodeOptions } from '../../../tui/commands/serve/node-options.ts';
 import { code, page, prose, table } from './markdown.ts';
 
 export function settingsSection(): string {

@@ -5,12 +5,12 @@ import * as tls from 'node:tls';
 import { type buildConnector, Pool, ProxyAgent } from 'undici/index.js';
 import { callSocket } from '../../../proto/calls/call-socket.ts';
 import { certificatesOf } from '../../../proto/shared/text/pem-text.ts';
-import type { NodeRoute, OpenPool } from './connection-pool.ts';
 import {
   AdaptiveTimeoutConnectors,
   type Connector,
   connectTimeoutMs,
 } from './adaptive-timeout-connectors.ts';
+import type { NodeRoute, OpenPool } from './connection-pool.ts';
 import { proxyFor } from './env-proxy.ts';
 import { type OpenConnections, RestPool } from './rest-pool.ts';
 import { SocketPool } from './socket-pool.ts';

@@ -2,8 +2,8 @@ import { createHash, randomBytes } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { acceptKeyOf, callSocket } from '../../../proto/calls/call-socket.ts';
 import { userAgent } from '../transport/http-exchange.ts';
-import { CallSocket } from './call-socket.ts';
 import type { AdaptiveTimeoutConnectors } from './adaptive-timeout-connectors.ts';
+import { CallSocket } from './call-socket.ts';
 
 /** How long the upgrade and the echo after it may stall. */
 const stallMs = 60_000;

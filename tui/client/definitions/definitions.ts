@@ -1,16 +1,16 @@
 import { ChasquiError, type Issue } from '../chasqui-error.ts';
+import { ignoreErrorCode } from '../resources/create-if-not-exists.ts';
+import { printRejection } from '../safe-callbacks.ts';
+import { retryIfResponseLost } from '../transport/retry-lost-response.ts';
+import type { CallOptions } from '../transport/transport.ts';
 import {
   callOptions,
   knownOptions,
   type MethodUsage,
   refuseUnknownOptions,
 } from '../unknown-option-checks.ts';
-import { ignoreErrorCode } from '../resources/create-if-not-exists.ts';
-import { printRejection } from '../safe-callbacks.ts';
-import { retryIfResponseLost } from '../transport/retry-lost-response.ts';
-import type { CallOptions } from '../transport/transport.ts';
-import { type DefinitionClients, definitionCrudCalls } from './definition-crud-calls.ts';
 import { checkDefinitions } from './check-definitions.ts';
+import { type DefinitionClients, definitionCrudCalls } from './definition-crud-calls.ts';
 import {
   type DefinitionSet,
   isSameUser,

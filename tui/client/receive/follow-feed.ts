@@ -2,12 +2,12 @@ import type { FeedMessage as FeedMessageJson, FeedPage } from '../../../proto/ht
 import { feedPaths, isMissingName } from '../../../proto/http/paths.ts';
 import { limits } from '../../../proto/limits.ts';
 import { ChasquiError, missingNameError } from '../chasqui-error.ts';
-import type { MethodUsage } from '../unknown-option-checks.ts';
 import { printRejection } from '../safe-callbacks.ts';
 import { type AuthorizedCalls, renewable } from '../transport/authorized-calls.ts';
 import { RetryBudget, type RetryBudgetOptions } from '../transport/retry-budget.ts';
 import { sleep } from '../transport/timers.ts';
 import { fetchingTokenSource, type TokenSource } from '../transport/token-source.ts';
+import type { MethodUsage } from '../unknown-option-checks.ts';
 import { PublishedMessage } from './published-message.ts';
 
 export interface FeedOptions {

@@ -1,9 +1,9 @@
 import { isAnyArrayBuffer } from '../../../proto/shared/bytes.ts';
 import { isJsonContent } from '../../../proto/shared/text/json/json-scan.ts';
 import { ChasquiError, type Issue } from '../chasqui-error.ts';
-import { knownOptions } from '../unknown-option-checks.ts';
 import { encodeJson, invalidFieldError } from '../send/encode-json.ts';
 import type { OutgoingMessage } from '../send/outgoing-message.ts';
+import { knownOptions } from '../unknown-option-checks.ts';
 import { Reject, settleFailure, type WorkOptions } from '../worker/worker.ts';
 import { PublishedMessage } from './published-message.ts';
 import type { ReceivedMessage } from './received-message.ts';

@@ -1,10 +1,10 @@
 import { holdScopes } from '../../../proto/holds.ts';
 import type { Delivery, Settled } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
-import { knownOptions, type MethodUsage } from '../unknown-option-checks.ts';
 import { type AckOptions, encodeResult } from '../resources/job-results.ts';
 import { invalidFieldError } from '../send/encode-json.ts';
 import { roundUpDelay } from '../send/round-up-delay.ts';
+import { knownOptions, type MethodUsage } from '../unknown-option-checks.ts';
 import { makeAssignable } from './assignable-getters.ts';
 import { truncateReason } from './failure-text.ts';
 import { PublishedMessage } from './published-message.ts';

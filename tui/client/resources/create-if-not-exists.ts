@@ -8,9 +8,9 @@ import {
   unsetValue,
 } from '../definitions/definition-schema.ts';
 import { fieldsToTakeOver } from '../definitions/takeover-fields.ts';
-import { callOptions, knownOptions } from '../unknown-option-checks.ts';
 import { isOutcomeUnknown } from '../send/send-retry-rules.ts';
 import type { CallOptions } from '../transport/transport.ts';
+import { callOptions, knownOptions } from '../unknown-option-checks.ts';
 
 export interface CreateOptions extends CallOptions {
   /**

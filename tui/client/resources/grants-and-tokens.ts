@@ -11,10 +11,10 @@ import type {
   ServiceTokenList,
 } from '../../../proto/http/grants-and-tokens.ts';
 import { accessPaths } from '../../../proto/http/paths.ts';
-import { refuseUnknownOptions } from '../unknown-option-checks.ts';
 import { encodeJson } from '../send/encode-json.ts';
 import { RestCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions } from '../transport/transport.ts';
+import { refuseUnknownOptions } from '../unknown-option-checks.ts';
 
 /**
  * Manages grants. A grant gives a user permissions on private resources or on those of other

@@ -20,7 +20,6 @@ import type { Postponement } from '../../../proto/http/search-matches.ts';
 import { limits } from '../../../proto/limits.ts';
 import type { Reason } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import type { Incident } from '../../../proto/shared/diagnosis/incidents/incidents.ts';
-import { knownOptions, type MethodUsage } from '../unknown-option-checks.ts';
 import type { ReceiveOptions } from '../receive/fetcher.ts';
 import { type GroupIdentity, GroupOwnerGuard } from '../receive/group-owner-guard.ts';
 import type { PayloadValidator } from '../receive/payload-schema.ts';
@@ -33,6 +32,7 @@ import { suggestsWrongAddress } from '../transport/proxy-response.ts';
 import { RetryBudget } from '../transport/retry-budget.ts';
 import { eitherSignal } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
+import { knownOptions, type MethodUsage } from '../unknown-option-checks.ts';
 import { handlerOf, type NamedHandlers, notAFunctionError } from '../worker/named-handlers.ts';
 import {
   type CheckedWorkOptions,

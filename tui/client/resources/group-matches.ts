@@ -9,12 +9,12 @@ import type {
 } from '../../../proto/http/search-matches.ts';
 import { limits } from '../../../proto/limits.ts';
 import { ChasquiError } from '../chasqui-error.ts';
-import { callOptions, knownOptions, type MethodUsage } from '../unknown-option-checks.ts';
 import { printRejection } from '../safe-callbacks.ts';
 import { encodeJson } from '../send/encode-json.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions, RestCall } from '../transport/rest-call.ts';
 import { sleep } from '../transport/timers.ts';
+import { callOptions, knownOptions, type MethodUsage } from '../unknown-option-checks.ts';
 import { explainOlderNode } from './older-node-fallbacks.ts';
 
 /** The ids of some matches, and the number of messages that were examined to find them. */

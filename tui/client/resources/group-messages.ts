@@ -23,18 +23,18 @@ import {
 } from '../../../proto/http/paths.ts';
 import { limits } from '../../../proto/limits.ts';
 import { ChasquiError, missingNameError } from '../chasqui-error.ts';
-import {
-  callOptions,
-  knownOptions,
-  type MethodUsage,
-  refuseUnknownOptions,
-} from '../unknown-option-checks.ts';
 import { processName } from '../receive/process-name.ts';
 import { printRejection } from '../safe-callbacks.ts';
 import { encodeJson, invalidFieldError } from '../send/encode-json.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
 import type { MessageCall } from '../transport/message-call.ts';
 import type { CallOptions, InternalCallOptions, RestCall } from '../transport/rest-call.ts';
+import {
+  callOptions,
+  knownOptions,
+  type MethodUsage,
+  refuseUnknownOptions,
+} from '../unknown-option-checks.ts';
 import { recordAcks } from '../worker/self-settled-jobs.ts';
 import {
   GroupMatches,

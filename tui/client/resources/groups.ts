@@ -1,5 +1,5 @@
-import type { DefinedGroup } from '../../../proto/http/definitions.ts';
 import type { History, HistoryQuery } from '../../../proto/http/chart-history.ts';
+import type { DefinedGroup } from '../../../proto/http/definitions.ts';
 import type { GroupPaths } from '../../../proto/http/paths.ts';
 import type {
   Consumer,
@@ -15,15 +15,15 @@ import { deletingOptionsIn } from '../../../proto/options.ts';
 import type { Reason } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import type { Incident } from '../../../proto/shared/diagnosis/incidents/incidents.ts';
 import { ChasquiError } from '../chasqui-error.ts';
+import { encodeJson } from '../send/encode-json.ts';
+import { type AuthorizedCalls, RestCalls } from '../transport/authorized-calls.ts';
+import type { CallOptions } from '../transport/transport.ts';
 import {
   callOptions,
   knownOptions,
   type MethodUsage,
   refuseUnknownOptions,
 } from '../unknown-option-checks.ts';
-import { encodeJson } from '../send/encode-json.ts';
-import { type AuthorizedCalls, RestCalls } from '../transport/authorized-calls.ts';
-import type { CallOptions } from '../transport/transport.ts';
 import { GroupMessages } from './group-messages.ts';
 import { explainMissingIncidents, fetchDefinition } from './older-node-fallbacks.ts';
 import { previewUpdate } from './preview-update.ts';

@@ -12,12 +12,6 @@ import { messagePaths, queuePaths } from '../../../proto/http/paths.ts';
 import { fromMessageUuid } from '../../../proto/log/message-uuid.ts';
 import { randomId } from '../../../proto/shared/bytes.ts';
 import { ChasquiError } from '../chasqui-error.ts';
-import {
-  callOptions,
-  knownOptions,
-  type MethodUsage,
-  refuseUnknownOptions,
-} from '../unknown-option-checks.ts';
 import { encodeJson, isErrorOrRegExp } from '../send/encode-json.ts';
 import { ResultWaiter, type WaitOptions } from '../send/result-waiter.ts';
 import { type SendResponse, sendResponseOf, withoutOwnRetry } from '../send/send-body.ts';
@@ -26,6 +20,12 @@ import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
 import { hasResults } from '../transport/message-call.ts';
 import type { RetryBudgetOptions } from '../transport/retry-budget.ts';
 import type { CallOptions, RestCall } from '../transport/transport.ts';
+import {
+  callOptions,
+  knownOptions,
+  type MethodUsage,
+  refuseUnknownOptions,
+} from '../unknown-option-checks.ts';
 import { GroupMessages } from './group-messages.ts';
 import { decodeEndedMessage, type EndedMessage } from './job-results.ts';
 

@@ -5,9 +5,9 @@ import type {
   MqttClientPage,
 } from '../../../proto/http/mqtt-clients.ts';
 import { clientPaths } from '../../../proto/http/paths.ts';
-import { refuseUnknownOptions } from '../unknown-option-checks.ts';
 import { RestCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions } from '../transport/transport.ts';
+import { refuseUnknownOptions } from '../unknown-option-checks.ts';
 
 /**
  * Shows and manages the MQTT clients of all nodes. A user manages their own clients, and an admin

@@ -1,14 +1,9 @@
 import type { CancelPrefixResult, CancelResult } from '../../../proto/http/jobs.ts';
 import type { Receipt } from '../../../proto/http/messages.ts';
 import type { Queue } from '../../../proto/http/queues.ts';
-import {
-  callOptions,
-  knownOptions,
-  type MethodUsage,
-  refuseUnknownOptions,
-} from '../unknown-option-checks.ts';
 import type { FeedMessage, FeedOptions, OpenFeed } from '../receive/follow-feed.ts';
 import type { PayloadValidator } from '../receive/payload-schema.ts';
+import { type SendOne, sendToQueue, withBackpressure } from '../send/buffer-messages.ts';
 import { isMessageField, type OutgoingMessage } from '../send/outgoing-message.ts';
 import {
   type EndedReceipt,
@@ -17,9 +12,14 @@ import {
   sendAndWait,
   withTimeToLive,
 } from '../send/send-and-wait.ts';
-import { type SendOne, sendToQueue, withBackpressure } from '../send/buffer-messages.ts';
 import type { Sender } from '../send/sender.ts';
 import type { CallOptions } from '../transport/transport.ts';
+import {
+  callOptions,
+  knownOptions,
+  type MethodUsage,
+  refuseUnknownOptions,
+} from '../unknown-option-checks.ts';
 import { recordCancelPrefix } from '../worker/self-settled-jobs.ts';
 import { GroupClient, type GroupDependencies } from './group-client.ts';
 import type { Messages } from './messages.ts';

@@ -9,11 +9,11 @@ import type { CopyRequest, CopyResults } from '../../../proto/http/messages.ts';
 import { queuePaths } from '../../../proto/http/paths.ts';
 import type { CreateQueue, ListQueuesQuery, Queue, QueuePage } from '../../../proto/http/queues.ts';
 import { ChasquiError, missingNameError } from '../chasqui-error.ts';
-import { refuseUnknownOptions } from '../unknown-option-checks.ts';
 import { encodeJson } from '../send/encode-json.ts';
 import type { Sender } from '../send/sender.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions } from '../transport/transport.ts';
+import { refuseUnknownOptions } from '../unknown-option-checks.ts';
 import { recordCancel, recordCancelPrefix } from '../worker/self-settled-jobs.ts';
 import {
   type CreateOptions,

@@ -1,5 +1,5 @@
-import { callOptions, knownOptions, type MethodUsage } from '../unknown-option-checks.ts';
 import { sleep } from '../transport/timers.ts';
+import { callOptions, knownOptions, type MethodUsage } from '../unknown-option-checks.ts';
 import { type IdPage, matchPages, type PageRequest } from './group-matches.ts';
 import type { Groups } from './groups.ts';
 import { type JobClock, retryDuringOutage, waitUntil } from './retry-during-outage.ts';

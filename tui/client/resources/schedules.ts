@@ -8,12 +8,12 @@ import type {
 } from '../../../proto/http/schedules.ts';
 import { missingNameError } from '../chasqui-error.ts';
 import { canonicalMessage } from '../definitions/schedule-message.ts';
-import { refuseUnknownOptions } from '../unknown-option-checks.ts';
 import { encodeJson } from '../send/encode-json.ts';
 import { encodeMessage, type OutgoingMessage } from '../send/outgoing-message.ts';
 import { payloadField } from '../send/send-body.ts';
 import { RestCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions } from '../transport/transport.ts';
+import { refuseUnknownOptions } from '../unknown-option-checks.ts';
 import {
   type CreateOptions,
   createIfNotExists,

@@ -4,10 +4,10 @@ import type {
   Subscription,
   SubscriptionStart,
 } from '../../../proto/http/subscriptions.ts';
-import { refuseUnknownOptions } from '../unknown-option-checks.ts';
 import type { FeedMessage, FeedOptions, OpenFeed } from '../receive/follow-feed.ts';
 import type { PayloadValidator } from '../receive/payload-schema.ts';
 import type { CallOptions } from '../transport/transport.ts';
+import { refuseUnknownOptions } from '../unknown-option-checks.ts';
 import { GroupClient, type GroupDependencies } from './group-client.ts';
 import type { Subscriptions } from './subscriptions.ts';
 

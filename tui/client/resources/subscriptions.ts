@@ -10,10 +10,10 @@ import type {
 import { deletingOptionsIn } from '../../../proto/options.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { storedFilter } from '../definitions/definition-schema.ts';
-import { refuseUnknownOptions } from '../unknown-option-checks.ts';
 import { encodeJson } from '../send/encode-json.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions } from '../transport/transport.ts';
+import { refuseUnknownOptions } from '../unknown-option-checks.ts';
 import {
   type CreateOptions,
   createIfNotExists,

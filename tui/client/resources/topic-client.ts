@@ -10,6 +10,13 @@ import type {
 import { firstLevel } from '../../../proto/shared/text/topics/mqtt-names.ts';
 import { filterHint, startsWithOneLevel } from '../../../proto/shared/text/topics/topic-filter.ts';
 import { missingNameError } from '../chasqui-error.ts';
+import type { FeedMessage, FeedOptions, OpenFeed } from '../receive/follow-feed.ts';
+import type { PayloadValidator } from '../receive/payload-schema.ts';
+import { PublishedMessage } from '../receive/published-message.ts';
+import { type SendOne, sendAll } from '../send/buffer-messages.ts';
+import { isMessageField, type OutgoingMessage } from '../send/outgoing-message.ts';
+import type { Sender } from '../send/sender.ts';
+import type { CallOptions } from '../transport/transport.ts';
 import {
   callOptions,
   knownOptions,
@@ -17,13 +24,6 @@ import {
   refuseUnknownOptions,
   warnOnce,
 } from '../unknown-option-checks.ts';
-import type { FeedMessage, FeedOptions, OpenFeed } from '../receive/follow-feed.ts';
-import type { PayloadValidator } from '../receive/payload-schema.ts';
-import { PublishedMessage } from '../receive/published-message.ts';
-import { isMessageField, type OutgoingMessage } from '../send/outgoing-message.ts';
-import { type SendOne, sendAll } from '../send/buffer-messages.ts';
-import type { Sender } from '../send/sender.ts';
-import type { CallOptions } from '../transport/transport.ts';
 import { removeTopicOptions, type Topics } from './topics.ts';
 
 /** Dependencies shared by all topic handles of one client. */

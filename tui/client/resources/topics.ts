@@ -1,6 +1,6 @@
+import type { History, HistoryQuery } from '../../../proto/http/chart-history.ts';
 import type { DefinedTopic } from '../../../proto/http/definitions.ts';
 import type { ExplainQuery, RouteExplanation } from '../../../proto/http/explain-route.ts';
-import type { History, HistoryQuery } from '../../../proto/http/chart-history.ts';
 import { topicPaths } from '../../../proto/http/paths.ts';
 import type { PurgeResult } from '../../../proto/http/queues.ts';
 import type {
@@ -21,10 +21,10 @@ import type { UpdatePreview } from '../../../proto/http/update-preview.ts';
 import { deletingOptionsIn } from '../../../proto/options.ts';
 import { withTopicName } from '../../../proto/shared/text/topics/topic-filter.ts';
 import { ChasquiError, missingNameError } from '../chasqui-error.ts';
-import { refuseUnknownOptions } from '../unknown-option-checks.ts';
 import { encodeJson } from '../send/encode-json.ts';
 import { RestCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions } from '../transport/transport.ts';
+import { refuseUnknownOptions } from '../unknown-option-checks.ts';
 import {
   type CreateOptions,
   createIfNotExists,

@@ -15,11 +15,11 @@ import type {
   UserPage,
   UserPatch,
 } from '../../../proto/http/users.ts';
-import { refuseUnknownOptions } from '../unknown-option-checks.ts';
 import { encodeJson } from '../send/encode-json.ts';
 import { RestCalls } from '../transport/authorized-calls.ts';
 import { tokensOf } from '../transport/token-source.ts';
 import type { CallOptions } from '../transport/transport.ts';
+import { refuseUnknownOptions } from '../unknown-option-checks.ts';
 
 /** Manages user accounts. */
 export class Users extends RestCalls {

@@ -4,11 +4,11 @@ import { messagePaths } from '../../../proto/http/paths.ts';
 import { limits } from '../../../proto/limits.ts';
 import { randomId } from '../../../proto/shared/bytes.ts';
 import { ChasquiError, closedError, errorOfItem } from '../chasqui-error.ts';
-import { knownOptions, type MethodUsage } from '../unknown-option-checks.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
 import { RetryBudget, type RetryBudgetOptions } from '../transport/retry-budget.ts';
 import { atEndOfTick, callAfter, onAbort } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
+import { knownOptions, type MethodUsage } from '../unknown-option-checks.ts';
 
 export interface WaitOptions {
   /** Cancels the wait. It then rejects with the signal's reason. The message is not affected. */

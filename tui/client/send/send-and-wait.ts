@@ -6,10 +6,10 @@ import type { Messages } from '../resources/messages.ts';
 import { callSafely } from '../safe-callbacks.ts';
 import { onAbort } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
+import type { SendOne } from './buffer-messages.ts';
 import type { OutgoingMessage } from './outgoing-message.ts';
 import { digests } from './pending-message.ts';
 import type { DigestWaitOptions, WaitOptions } from './result-waiter.ts';
-import type { SendOne } from './buffer-messages.ts';
 
 export interface SendAndWaitOptions extends CallOptions, Pick<WaitOptions, 'onProgress'> {
   /** Waits until the message is acked, dead, expired or dropped. */

@@ -1,12 +1,12 @@
 import { partitionOfQueue } from '../../../proto/log/partition-hash.ts';
 import type { PendingMessage } from './pending-message.ts';
-import { notConfirmedError } from './send-retry-rules.ts';
 import {
   type ClusterFacts,
   type LaneTransport,
   SendLane,
   type SendLaneOptions,
 } from './send-lane.ts';
+import { notConfirmedError } from './send-retry-rules.ts';
 
 export interface SendLaneRouterOptions extends SendLaneOptions {
   /** Whether no node responds to the client. */

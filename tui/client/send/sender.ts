@@ -21,9 +21,9 @@ import {
   type SendCallOptions,
 } from './pending-send-calls.ts';
 import { type PendingCancel, PrefixCancelOrder } from './prefix-cancel-order.ts';
-import { waitedTooLongError } from './send-retry-rules.ts';
 import type { LaneTransport } from './send-lane.ts';
 import { SendLaneRouter, type SendLaneRouterOptions } from './send-lane-router.ts';
+import { waitedTooLongError } from './send-retry-rules.ts';
 import { msUntil } from './wait-for-earlier-calls.ts';
 
 export interface SenderOptions extends Omit<SendLaneRouterOptions, 'onDone'> {

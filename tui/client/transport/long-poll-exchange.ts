@@ -1,8 +1,8 @@
 import { pollHeader, pollPaths } from '../../../proto/http/paths.ts';
 import { decodeUtf8 } from '../../../proto/shared/bytes.ts';
 import type { RemoteNode } from '../nodes/remote-node.ts';
-import { type AbortSignalLike, LightAbortController } from './light-abort-controller.ts';
 import { exchangeHttp, type HttpRequest, type HttpResponse } from './http-exchange.ts';
+import { type AbortSignalLike, LightAbortController } from './light-abort-controller.ts';
 import { onAbort, sleep } from './timers.ts';
 
 /**

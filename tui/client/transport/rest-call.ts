@@ -1,5 +1,5 @@
-import { callOptions } from '../unknown-option-checks.ts';
 import type { PartitionRef } from '../nodes/known-leaders.ts';
+import { callOptions } from '../unknown-option-checks.ts';
 import type { AbortSignalLike } from './light-abort-controller.ts';
 
 export interface CallOptions {

@@ -31,12 +31,12 @@
 // list of nodes, and end polls and sockets that are no longer needed.
 import type { Cluster } from '../../../proto/http/cluster.ts';
 import { ChasquiError, closedError } from '../chasqui-error.ts';
-import { warnOnce } from '../unknown-option-checks.ts';
 import { awaitProbes, needsProbes } from '../nodes/choose-node.ts';
 import { KnownLeaders } from '../nodes/known-leaders.ts';
 import { type KnownNodes, type LearnedNodes, NodeList } from '../nodes/node-list.ts';
 import type { RemoteNode } from '../nodes/remote-node.ts';
 import { printCallbackError, printRejection } from '../safe-callbacks.ts';
+import { warnOnce } from '../unknown-option-checks.ts';
 import {
   AttemptRunner,
   type CarriedCall,

@@ -10,8 +10,8 @@ import { releaseTimeoutMs } from '../resources/group-messages.ts';
 import type { AckOptions } from '../resources/job-results.ts';
 import { invalidFieldError } from '../send/encode-json.ts';
 import { traceJob } from '../tracing.ts';
-import { LightAbortController } from '../transport/light-abort-controller.ts';
 import { type Backoff, backoffMs } from '../transport/backoff.ts';
+import { LightAbortController } from '../transport/light-abort-controller.ts';
 import {
   atEndOfTick,
   callAfter,

@@ -1,8 +1,8 @@
 import { usageError } from '../command-error.ts';
 import type { OptionSet, ValuesOf } from '../option.ts';
 import { clusterOptions, clusterSettings } from '../serve/cluster-options.ts';
-import { fromVariables, nodeVariables, storeOptions } from '../serve/node-options.ts';
 import { type Env, expandHome } from '../serve/env-and-config-file.ts';
+import { fromVariables, nodeVariables, storeOptions } from '../serve/node-options.ts';
 
 const { coordinator, clusterSecretFile } = clusterOptions;
 

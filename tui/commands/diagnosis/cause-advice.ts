@@ -14,8 +14,8 @@ import {
 import type { Reason } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { duplicatesSentence } from '../../text/duplicates-text.ts';
-import { findingAgeText, lastIncidentText } from '../../text/past-incident-text.ts';
 import { thousandsText } from '../../text/number-text.ts';
+import { findingAgeText, lastIncidentText } from '../../text/past-incident-text.ts';
 import { safeText } from '../../text/safe-text.ts';
 import type { CommandContext } from '../command.ts';
 import {

@@ -18,8 +18,8 @@ import {
   groupNameOf,
   withGroupFindings,
 } from '../../operations/diagnosis/group-findings.ts';
-import { findingAgeText } from '../../text/past-incident-text.ts';
 import { thousandsText } from '../../text/number-text.ts';
+import { findingAgeText } from '../../text/past-incident-text.ts';
 import { safeText } from '../../text/safe-text.ts';
 import type { CommandContext } from '../command.ts';
 import {

@@ -1,8 +1,8 @@
 import { verdictOf } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import type { Incident } from '../../client/client.ts';
 import { fetchVerdictWithComparison } from '../../operations/diagnosis/fetch-verdict-with-comparison.ts';
-import { hasErrorCode } from '../../operations/has-error-code.ts';
 import { healthFromCounts } from '../../operations/fetch-resource-overview.ts';
+import { hasErrorCode } from '../../operations/has-error-code.ts';
 import { noIncidentText } from '../../text/past-incident-text.ts';
 import { defineCommand, isHumanReadable } from '../command.ts';
 import type { GroupKind } from '../groups/group-kind.ts';

@@ -2,8 +2,8 @@
 
 import type { BrokerIncident, Incident } from '../../client/client.ts';
 import { groupNameOf } from '../../operations/diagnosis/group-findings.ts';
-import { incidentLines, incidentText, noIncidentText } from '../../text/past-incident-text.ts';
 import { commaCountText } from '../../text/number-text.ts';
+import { incidentLines, incidentText, noIncidentText } from '../../text/past-incident-text.ts';
 import type { CommandContext } from '../command.ts';
 import { flag } from '../option.ts';
 import { indentedBlock } from './cause-advice.ts';

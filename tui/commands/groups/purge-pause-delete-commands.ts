@@ -20,9 +20,9 @@ import {
   selectionOf,
 } from './delete-matches.ts';
 import type { GroupKind } from './group-kind.ts';
-import { listedByName, withIneffectiveTerms } from './search-term-warnings.ts';
 import { reportOtherMatches } from './postponed-matches-hint.ts';
 import { warnRetainedPayloads } from './retained-payload-warning.ts';
+import { listedByName, withIneffectiveTerms } from './search-term-warnings.ts';
 
 const scopes = ['waiting', 'dead', 'all'] as const;
 

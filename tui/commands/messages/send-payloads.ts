@@ -16,8 +16,8 @@ import {
 import { type PayloadSource, readPayload } from '../parse/read-payload.ts';
 import { type TextView, text as textView } from '../print/output-view.ts';
 import { type SharedFields, sendBatch, sendLines } from './send-lines.ts';
-import type { sendOptions } from './send-options.ts';
 import { sendMessageFile } from './send-message-file.ts';
+import type { sendOptions } from './send-options.ts';
 
 type SendValues = ValuesOf<typeof sendOptions>;
 

@@ -1,8 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { CommandError } from '../command-error.ts';
-import { type NodeOptions, nodeOptions, nodeSettings } from './node-options.ts';
 import { variableName } from './env-and-config-file.ts';
+import { type NodeOptions, nodeOptions, nodeSettings } from './node-options.ts';
 
 const none = Object.fromEntries(
   Object.entries(nodeOptions).map(([key, option]) => [key, option.absent]),

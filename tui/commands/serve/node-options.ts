@@ -16,7 +16,6 @@ import { CommandError, usageError } from '../command-error.ts';
 import type { Option, OptionSet, ValuesOf } from '../option.ts';
 import { parsePemOption, storeCaVariable, withStoreCa } from './ca-settings.ts';
 import { clusterSettings, secretVariable } from './cluster-options.ts';
-import { refuseIfLegacyStore, type StoreLocation } from './legacy-store-check.ts';
 import {
   type ConfigFile,
   type Env,
@@ -25,6 +24,7 @@ import {
   readConfigFile,
   variableName,
 } from './env-and-config-file.ts';
+import { refuseIfLegacyStore, type StoreLocation } from './legacy-store-check.ts';
 import { withStartErrors } from './run-node.ts';
 import { settingFlags, toFields } from './setting-flags.ts';
 

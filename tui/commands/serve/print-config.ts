@@ -3,6 +3,7 @@ import { optionName } from '../../text/option-text.ts';
 import { withoutPassword } from '../storage/redact-password.ts';
 import { serveOptions } from '../up/serve-arguments.ts';
 import { standaloneUrl } from './cluster-options.ts';
+import { type Env, variableName } from './env-and-config-file.ts';
 import {
   configFile,
   type NodeOptions,
@@ -10,7 +11,6 @@ import {
   nodeSettings,
   nodeVariables,
 } from './node-options.ts';
-import { type Env, variableName } from './env-and-config-file.ts';
 
 /** One setting of a node. */
 export interface ConfigRow {

@@ -3,11 +3,11 @@ import { flag } from '../option.ts';
 import { text } from '../print/output-view.ts';
 import { advertiseWarning } from './certificate-hosts.ts';
 import { defaultStoreWarning, nodeSettings, nodeVariables } from './node-options.ts';
-import { watchParent } from './watch-parent-process.ts';
 import { configLine, configRows } from './print-config.ts';
 import { runNode } from './run-node.ts';
 import { withAllSettings } from './setting-flags.ts';
 import { announceOwnNode } from './startup-text.ts';
+import { watchParent } from './watch-parent-process.ts';
 
 export const serve = defineCommand({
   name: 'serve',

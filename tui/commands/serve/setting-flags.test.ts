@@ -4,8 +4,8 @@ import { type SettingSpec, settingTable } from '../../../proto/node-settings.ts'
 import { optionName } from '../../text/option-text.ts';
 import { serveArguments } from '../up/serve-arguments.ts';
 import { secretVariable } from './cluster-options.ts';
-import { type NodeOptions, nodeOptions, nodeSettings } from './node-options.ts';
 import { variableName } from './env-and-config-file.ts';
+import { type NodeOptions, nodeOptions, nodeSettings } from './node-options.ts';
 
 const none = Object.fromEntries(
   Object.entries(nodeOptions).map(([key, { absent }]) => [key, absent]),

@@ -11,8 +11,8 @@ import {
 import { basename, join } from 'node:path';
 import Database from 'better-sqlite3';
 import * as assert from 'uvu/assert';
-import { restoreStore } from '../../../broker/admin/restore-store.ts';
 import { readStorageId } from '../../../broker/admin/open-stopped-store.ts';
+import { restoreStore } from '../../../broker/admin/restore-store.ts';
 import { newestRelease, unpackRelease } from '../../../broker/test/compat/releases.ts';
 import { withServe } from '../../../broker/test/rig/database-nodes.ts';
 import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-directory.ts';

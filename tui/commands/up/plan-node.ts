@@ -4,13 +4,13 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { defaultUrl } from '../../../proto/node-settings.ts';
 import type { CommandContext } from '../command.ts';
+import { variableName } from '../serve/env-and-config-file.ts';
 import {
   type NodeOptions,
   nodeSettings,
   nodeVariables,
   type ServeSettings,
 } from '../serve/node-options.ts';
-import { variableName } from '../serve/env-and-config-file.ts';
 
 /** The settings of the local node that `chasqui up` starts if none is running. */
 export interface NodePlan {

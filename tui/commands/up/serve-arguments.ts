@@ -1,7 +1,7 @@
 import { adminPasswordVariable } from '../../../proto/node-settings.ts';
 import { secretVariable } from '../serve/cluster-options.ts';
-import type { ServeSettings } from '../serve/node-options.ts';
 import { noFile, variableName } from '../serve/env-and-config-file.ts';
+import type { ServeSettings } from '../serve/node-options.ts';
 import { toFlagValues } from '../serve/setting-flags.ts';
 
 /** The options of `chasqui serve` that reproduce these settings, except their secrets. */

@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { extname, join } from 'node:path';
 import { CommandError } from '../command-error.ts';
 import type { ServeSettings } from '../serve/node-options.ts';
-import { stayMessage } from '../serve/watch-parent-process.ts';
 import { withNodeSettings } from '../serve/v8-and-malloc-settings.ts';
+import { stayMessage } from '../serve/watch-parent-process.ts';
 import { NodeLog } from './node-log.ts';
 import { serveArguments, serveEnvironment } from './serve-arguments.ts';
 

@@ -3,6 +3,7 @@ import { flag, integer } from '../option.ts';
 import { text } from '../print/output-view.ts';
 import { advertiseWarning } from '../serve/certificate-hosts.ts';
 import { usesSqlite } from '../serve/cluster-stores.ts';
+import { type Env, variableName } from '../serve/env-and-config-file.ts';
 import {
   defaultStoreWarning,
   type NodeOptions,
@@ -10,7 +11,6 @@ import {
   refuseOtherStore,
   storeLocationOf,
 } from '../serve/node-options.ts';
-import { type Env, variableName } from '../serve/env-and-config-file.ts';
 import { runNode, type ServingNode } from '../serve/run-node.ts';
 import { withAllSettings } from '../serve/setting-flags.ts';
 import { announceOwnNode, logStartupText, startupText } from '../serve/startup-text.ts';

@@ -12,10 +12,10 @@ import {
 } from '../../operations/diagnosis/incident-report.ts';
 import { hasErrorCode } from '../../operations/has-error-code.ts';
 import { commaCountText, thousandsText } from '../../text/number-text.ts';
+import type { PollCall, PollResult } from '../data-poller.ts';
 import { openDeadLetters } from '../messages/dead-letters.ts';
 import { redriveMany } from '../messages/repair-actions.ts';
 import type { ScreenAction } from '../page.ts';
-import type { PollCall, PollResult } from '../data-poller.ts';
 import { type CommandUse, commandAction } from '../run-command-form.ts';
 import type { Screen } from '../screen.ts';
 import {

@@ -14,14 +14,14 @@ import {
 } from '../../operations/diagnosis/current-incidents.ts';
 import { groupNameOf } from '../../operations/diagnosis/group-findings.ts';
 import type { Culprit } from '../../operations/diagnosis/incident-report.ts';
-import { findingAgeText } from '../../text/past-incident-text.ts';
 import { shortDurationText, thousandsText, timeOfDayText } from '../../text/number-text.ts';
+import { findingAgeText } from '../../text/past-incident-text.ts';
 import { advisedCommand } from '../../text/suggested-commands.ts';
+import type { PollCall } from '../data-poller.ts';
 import { keysOf } from '../key-bindings.ts';
 import { groupClient, toMessage, withDecoding } from '../messages/message-model.ts';
 import { summaryLine } from '../messages/payload-rendering.ts';
 import type { ScreenAction } from '../page.ts';
-import type { PollCall } from '../data-poller.ts';
 import type { Screen } from '../screen.ts';
 import type { Box, Size } from '../terminal/box.ts';
 import { type Chart, chartLines, sparkLine } from '../terminal/charts.ts';

@@ -1,9 +1,9 @@
 import { incidentGroupsOf } from '../../../proto/shared/diagnosis/incidents/current-incidents.ts';
 import { headlineOf, scopeText } from '../../operations/diagnosis/current-incidents.ts';
 import { commaCountText, dayText, minuteText } from '../../text/number-text.ts';
+import type { PollResult } from '../data-poller.ts';
 import { List } from '../lists/list.ts';
 import type { ScreenAction } from '../page.ts';
-import type { PollResult } from '../data-poller.ts';
 import type { Screen } from '../screen.ts';
 import type { Box, Size } from '../terminal/box.ts';
 import { fitLine, type Line, lineText, lineWidth, span } from '../terminal/styled-line.ts';

@@ -6,8 +6,8 @@ import {
 } from '../../../proto/shared/diagnosis/comparison/missing-comparison.ts';
 import type { Reason } from '../../client/client.ts';
 import { comparisonStateAfter } from '../../operations/diagnosis/fetch-verdict-with-comparison.ts';
-import { type GroupName, groupClient } from '../messages/message-model.ts';
 import type { PollCall, PollResult } from '../data-poller.ts';
+import { type GroupName, groupClient } from '../messages/message-model.ts';
 import type { Screen } from '../screen.ts';
 import { troublesIn } from './verdict-style.ts';
 

@@ -4,24 +4,24 @@ import type { BrokerIncident, BrokerIncidents } from '../../client/client.ts';
 import { groupNameOf } from '../../operations/diagnosis/group-findings.ts';
 import { hasErrorCode } from '../../operations/has-error-code.ts';
 import {
-  incidentLines,
-  incidentText,
-  lastIncidentText,
-  noIncidentText,
-} from '../../text/past-incident-text.ts';
-import {
   clockText,
   commaCountText,
   shortDurationText,
   zoneSuffix,
 } from '../../text/number-text.ts';
+import {
+  incidentLines,
+  incidentText,
+  lastIncidentText,
+  noIncidentText,
+} from '../../text/past-incident-text.ts';
+import type { PollCall, PollResult } from '../data-poller.ts';
 import { keysOf } from '../key-bindings.ts';
 import { type ListColumn, nameColumn } from '../lists/columns.ts';
 import { List } from '../lists/list.ts';
 import { TextPane } from '../lists/text-pane.ts';
 import { type GroupName, groupClient } from '../messages/message-model.ts';
 import { type Page, type PlacedPane, placePanes, type ScreenAction } from '../page.ts';
-import type { PollCall, PollResult } from '../data-poller.ts';
 import type { Screen } from '../screen.ts';
 import { type Area, splitRows } from '../terminal/box.ts';
 import { type Line, paragraph, span } from '../terminal/styled-line.ts';

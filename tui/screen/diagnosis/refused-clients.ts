@@ -1,8 +1,8 @@
 // The refused programs of one queue or subscription, below its verdict.
 
 import { addConnectionFlags } from '../../text/suggested-commands.ts';
-import { type GroupName, groupClient } from '../messages/message-model.ts';
 import type { PollCall } from '../data-poller.ts';
+import { type GroupName, groupClient } from '../messages/message-model.ts';
 import type { Screen } from '../screen.ts';
 import type { Line } from '../terminal/styled-line.ts';
 import { linesWithSign, severityStyles } from './verdict-style.ts';

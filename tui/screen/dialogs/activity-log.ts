@@ -3,9 +3,9 @@ import { List } from '../lists/list.ts';
 import { TextPane } from '../lists/text-pane.ts';
 import { type Page, placePanes } from '../page.ts';
 import type { Screen } from '../screen.ts';
+import { type LogEntry, toneSigns } from '../status-log-and-jobs.ts';
 import { splitRows } from '../terminal/box.ts';
 import { paragraph, span } from '../terminal/styled-line.ts';
-import { type LogEntry, toneSigns } from '../status-log-and-jobs.ts';
 
 /** Opens `@`: the user's actions as shell commands. */
 export function openActivityLog(screen: Screen): void {

@@ -25,8 +25,8 @@ import {
   oneLine,
   textFieldOf,
 } from '../terminal/text-field.ts';
-import { formCommands, synonymsOf, viewCommandActions } from './palette-commands.ts';
 import { keyOverview } from './key-overview.ts';
+import { formCommands, synonymsOf, viewCommandActions } from './palette-commands.ts';
 
 interface FinderEntry {
   readonly name: string;

@@ -12,8 +12,8 @@ import type { ScreenAction } from '../page.ts';
 import type { Screen } from '../screen.ts';
 import { span } from '../terminal/styled-line.ts';
 import { type HeldLeases, heldLeasesOf } from './held-leases.ts';
-import type { GroupName, ShownMessage } from './message-model.ts';
 import { MessageList, messageColumns } from './message-list.ts';
+import type { GroupName, ShownMessage } from './message-model.ts';
 
 /** The most messages that wait for the user's ack. */
 const heldMax = 20;

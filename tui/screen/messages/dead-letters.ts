@@ -8,9 +8,9 @@ import type { CommandUse } from '../run-command-form.ts';
 import type { Screen } from '../screen.ts';
 import { type Area, type Box, clamp, type Size, splitRows } from '../terminal/box.ts';
 import { clickable, span } from '../terminal/styled-line.ts';
-import { errorOf, type GroupName, groupClient, type ShownMessage } from './message-model.ts';
 import { MessageList, messageColumns } from './message-list.ts';
 import { loadedMax, MessageLoader } from './message-loader.ts';
+import { errorOf, type GroupName, groupClient, type ShownMessage } from './message-model.ts';
 import {
   deleteMatchesAction,
   idsOf,

@@ -6,9 +6,9 @@ import type { Screen } from '../screen.ts';
 import { type Area, splitRows } from '../terminal/box.ts';
 import { rateLine } from '../terminal/charts.ts';
 import { justify, type Line, span } from '../terminal/styled-line.ts';
-import { messageMatcher, type ShownMessage, toMessage } from './message-model.ts';
 import { preciseTime } from './message-history.ts';
 import { MessageList, messageColumns, skippedText } from './message-list.ts';
+import { messageMatcher, type ShownMessage, toMessage } from './message-model.ts';
 import { editAction } from './repair-actions.ts';
 
 type FeedSource = { readonly queue: string } | { readonly filter: string };

@@ -10,6 +10,9 @@ import { openDeadLetters } from './dead-letters.ts';
 import { feedAction } from './feed-page.ts';
 import { type HeldLeases, heldLeasesOf } from './held-leases.ts';
 import { isFlowing, LiveMessages } from './live-messages.ts';
+import { preciseTime } from './message-history.ts';
+import { MessageList, messageColumns, messageTabs, type ParentList } from './message-list.ts';
+import { MessageLoader } from './message-loader.ts';
 import {
   delayedCount,
   type GroupName,
@@ -17,9 +20,6 @@ import {
   isLeaderless,
   type ShownMessage,
 } from './message-model.ts';
-import { preciseTime } from './message-history.ts';
-import { MessageList, messageColumns, messageTabs, type ParentList } from './message-list.ts';
-import { MessageLoader } from './message-loader.ts';
 import { postponeAction } from './postpone-actions.ts';
 import {
   deleteMatchesAction,

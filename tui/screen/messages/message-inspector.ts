@@ -11,8 +11,8 @@ import { type Box, type Size, splitColumns } from '../terminal/box.ts';
 import { factLines } from '../terminal/labelled-values.ts';
 import { type Line, span } from '../terminal/styled-line.ts';
 import { decodeActions } from './decode-action.ts';
-import { keyOrderText, type ShownMessage } from './message-model.ts';
 import { historyLines } from './message-history.ts';
+import { keyOrderText, type ShownMessage } from './message-model.ts';
 import {
   contentOf,
   formatsOf,

@@ -10,11 +10,11 @@ import {
   timeLeftText,
   timeOfDayText,
 } from '../../text/number-text.ts';
+import type { PollResult } from '../data-poller.ts';
 import { countCell, type ListColumn } from '../lists/columns.ts';
 import { List, type ListSpec } from '../lists/list.ts';
 import { underlineMatches } from '../lists/search-and-prompt.ts';
 import { type Pane, type PlacedPane, placePanes, type ScreenAction } from '../page.ts';
-import type { PollResult } from '../data-poller.ts';
 import type { Screen } from '../screen.ts';
 import { type Area, type Box, type Size, splitColumns } from '../terminal/box.ts';
 import { clickable, type Line, lineText, lineWidth, span } from '../terminal/styled-line.ts';
@@ -22,13 +22,6 @@ import type { StyleToken } from '../terminal/theme.ts';
 import { ColumnSelector } from './column-selector.ts';
 import { decodeActions } from './decode-action.ts';
 import { refusalOfSearch } from './decoded-search-guard.ts';
-import {
-  attemptsOf,
-  errorOf,
-  keyOrderText,
-  type ShownMessage,
-  withDecoding,
-} from './message-model.ts';
 import { historyLines } from './message-history.ts';
 import {
   type MessageActions,
@@ -37,9 +30,15 @@ import {
   payloadActions,
 } from './message-inspector.ts';
 import type { MessageLoader } from './message-loader.ts';
+import {
+  attemptsOf,
+  errorOf,
+  keyOrderText,
+  type ShownMessage,
+  withDecoding,
+} from './message-model.ts';
 import { type MessageColumn, PayloadColumns } from './payload-columns.ts';
 import { previewLines } from './payload-rendering.ts';
-import { askToSave } from './save-messages.ts';
 import {
   feedRows,
   fetchedRows,
@@ -47,6 +46,7 @@ import {
   markedRows,
   type SavableMessageSet,
 } from './savable-message-sets.ts';
+import { askToSave } from './save-messages.ts';
 import { SearchFieldResolver } from './search-field-resolver.ts';
 
 /** The list of queues, subscriptions or topics whose selected row has the messages. */

@@ -7,7 +7,6 @@ import { errorText } from '../broker-connection.ts';
 import { formField, openForm } from '../dialogs/form.ts';
 import type { Screen } from '../screen.ts';
 import type { BackgroundJob } from '../status-log-and-jobs.ts';
-import { checkNewFile, writePrivateFile } from './write-private-file.ts';
 import type { SavableMessageSet } from './savable-message-sets.ts';
 import {
   createSaveState,
@@ -15,6 +14,7 @@ import {
   type SaveRecord,
   saveJobName,
 } from './unsaved-warning.ts';
+import { checkNewFile, writePrivateFile } from './write-private-file.ts';
 
 /** The most messages in one file. Their ids stay in memory. */
 const savedMax = 1_000_000;

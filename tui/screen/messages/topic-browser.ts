@@ -6,9 +6,9 @@ import type { ScreenAction } from '../page.ts';
 import { type CommandFormOptions, commandAction } from '../run-command-form.ts';
 import type { Screen } from '../screen.ts';
 import { feedAction, pathColumn } from './feed-page.ts';
-import { messageMatcher, toMessage } from './message-model.ts';
 import { MessageList, messageColumns, messageTabs, type ParentList } from './message-list.ts';
 import { MessageLoader } from './message-loader.ts';
+import { messageMatcher, toMessage } from './message-model.ts';
 import { editAction } from './repair-actions.ts';
 
 type TopicTab = 'newest' | 'oldest' | 'retained' | `from ${string}`;

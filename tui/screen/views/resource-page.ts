@@ -11,6 +11,7 @@ import {
   type ListWindow,
 } from '../../operations/fetch-resource-overview.ts';
 import { bytesText } from '../../text/number-text.ts';
+import type { PollCall } from '../data-poller.ts';
 import { advisedKeys, worstFirst, worstStyle } from '../diagnosis/verdict-style.ts';
 import { isCommandName } from '../dialogs/palette-commands.ts';
 import type { KeyMeaning } from '../key-bindings.ts';
@@ -19,7 +20,6 @@ import type { List, RowsQuery } from '../lists/list.ts';
 import { TextPane } from '../lists/text-pane.ts';
 import type { MessageList } from '../messages/message-list.ts';
 import type { Page, PlacedPane, ScreenAction } from '../page.ts';
-import type { PollCall } from '../data-poller.ts';
 import { type CommandFormOptions, commandAction } from '../run-command-form.ts';
 import type { Screen } from '../screen.ts';
 import { type Area, clamp, splitColumns, splitRows } from '../terminal/box.ts';

@@ -5,6 +5,12 @@ import {
   type PartitionRecord,
   type VersionedRecord,
 } from '../replica/partition-record.ts';
+import {
+  type CatalogExtension,
+  type ClusterRecord,
+  recoveryEpochAbove,
+  type Timeline,
+} from './cluster-timeline.ts';
 import { isRestored } from './member-metadata.ts';
 import { commonEnd, hasAllCommitted, rankReplicas } from './rank-replicas.ts';
 import { type CoordinatorView, isLost, type RecoveryRequest } from './store-admission.ts';
@@ -16,12 +22,6 @@ import {
   type StoreSurvey,
   surveyStores,
 } from './survey-stores.ts';
-import {
-  type CatalogExtension,
-  type ClusterRecord,
-  recoveryEpochAbove,
-  type Timeline,
-} from './cluster-timeline.ts';
 
 /** The decision for one partition. */
 export interface PartitionPlan {

@@ -2,8 +2,8 @@ import { catalogPartition } from '../../../../proto/log/partition-hash.ts';
 import { compareLogs, type LogReport } from '../controller/elect-leader.ts';
 import type { VersionedRecord } from '../replica/partition-record.ts';
 import type { RegisteredStore } from '../replica/store-identity.ts';
-import { isRestored, type MemberMetadata } from './member-metadata.ts';
 import type { ClusterRecord, PartitionRevival, Timeline } from './cluster-timeline.ts';
+import { isRestored, type MemberMetadata } from './member-metadata.ts';
 
 /**
  * The reason why a node may not use the coordinator's records.

@@ -1,5 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { aloneTimeline } from './cluster-timeline.ts';
 import type { StoreReport } from './store-report.ts';
 import { surveyStores } from './survey-stores.ts';
 import {
@@ -14,7 +15,6 @@ import {
   timelineOf,
   viewOf,
 } from './test/reports.ts';
-import { aloneTimeline } from './cluster-timeline.ts';
 
 const survey = (...reports: StoreReport[]) => surveyStores(viewOf(), reports, noFacts);
 const namesOf = (stores: readonly StoreReport[]) => stores.map(({ node }) => node);

@@ -1,9 +1,9 @@
 import type { VersionedRecord } from '../replica/partition-record.ts';
 import { newestSettings, type ReplicationSettings } from '../replica/replication-factor.ts';
+import type { ClusterRecord, PartitionRevival, Timeline } from './cluster-timeline.ts';
 import { isRestored, newestRecords } from './member-metadata.ts';
 import { type CoordinatorView, staleReplicasOf } from './store-admission.ts';
 import type { StoreReport } from './store-report.ts';
-import type { ClusterRecord, PartitionRevival, Timeline } from './cluster-timeline.ts';
 
 /** A recovery cannot go ahead. The message tells the operator why, and what to do. */
 export class RecoveryRefusal extends Error {

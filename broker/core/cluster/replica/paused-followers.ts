@@ -21,10 +21,10 @@ import { lacksDiskSpace, limits } from '../../../../proto/limits.ts';
 import type { FollowerState, FollowerTracker, HelloPlan } from './follower-tracker.ts';
 import type { InSyncView } from './in-sync-set.ts';
 import type { LeadershipChecks } from './leadership-checks.ts';
+import { emergencyBytes, emergencyFloorBytes } from './partition-disk-space.ts';
 import { type InSyncMember, isMember, namesNode } from './partition-record.ts';
 import type { Hello } from './peer-message.ts';
 import type { ReplicaContext } from './replica-context.ts';
-import { emergencyBytes, emergencyFloorBytes } from './partition-disk-space.ts';
 
 /** The shortest pause. A follower near its minimum would otherwise join and leave all the time. */
 const pauseMsMin = 10_000;

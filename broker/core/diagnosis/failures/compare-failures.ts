@@ -7,9 +7,9 @@ import { mergeErrors } from '../../../../proto/shared/diagnosis/error-pattern.ts
 import type { Steps } from '../../../../proto/shared/stepwise-work.ts';
 import { sumOf } from '../../../../proto/shared/sum.ts';
 import { causeText, commonText, remarkText, sharedText } from '../finding-text.ts';
-import { countHaving, unpackTraits } from '../traits/trait-predicates.ts';
 import { failuresMin } from '../traits/significance.ts';
 import { commonTraits } from '../traits/suspect-traits.ts';
+import { countHaving, unpackTraits } from '../traits/trait-predicates.ts';
 import { type CausePart, comparedCausesMax, type FailureSample } from './failure-sample.ts';
 import {
   type ComparedMessage,

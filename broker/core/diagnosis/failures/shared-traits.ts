@@ -1,7 +1,6 @@
 // Finds the traits that the failed messages of one cause share, and the successes of the same time
 // do not.
 import type { Steps } from '../../../../proto/shared/stepwise-work.ts';
-import { hasTrait, lacksTrait, type MessageTerms } from '../traits/trait-predicates.ts';
 import {
   contrastMin,
   failuresMin,
@@ -10,6 +9,7 @@ import {
   pValueOf,
 } from '../traits/significance.ts';
 import { coverageMin, findingsMax, findSuspectTraits } from '../traits/suspect-traits.ts';
+import { hasTrait, lacksTrait, type MessageTerms } from '../traits/trait-predicates.ts';
 
 export type FailedState = 'dead' | 'retrying';
 

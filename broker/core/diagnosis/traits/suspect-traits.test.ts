@@ -1,8 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { runAllSteps } from '../../../../proto/shared/stepwise-work.ts';
-import { type MessageTerms, unpackTraits } from './trait-predicates.ts';
 import { findSuspectTraits, isBeyondChance } from './suspect-traits.ts';
+import { type MessageTerms, unpackTraits } from './trait-predicates.ts';
 
 const start = Date.parse('2030-01-01');
 

@@ -3,6 +3,8 @@
 // docs/internals/how-why-works.md explains the whole.
 import type { Steps } from '../../../../proto/shared/stepwise-work.ts';
 import { countTraits } from './count-traits.ts';
+import { isMonotonicField } from './monotonic-fields.ts';
+import { falseAlarmChance, pValueOfTable } from './significance.ts';
 import {
   countHaving,
   fieldOf,
@@ -14,8 +16,6 @@ import {
   shareHaving,
   valueIn,
 } from './trait-predicates.ts';
-import { isMonotonicField } from './monotonic-fields.ts';
-import { falseAlarmChance, pValueOfTable } from './significance.ts';
 
 export interface SuspectTrait {
   readonly term: string;

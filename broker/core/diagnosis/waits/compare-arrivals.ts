@@ -1,13 +1,6 @@
 // Finds the traits that explain a rise of the arrivals.
 import type { Steps } from '../../../../proto/shared/stepwise-work.ts';
 import { termsOf } from '../../../../proto/shared/text/search/search-term.ts';
-import {
-  hasTrait,
-  lacksTrait,
-  type MessageTerms,
-  shareHaving,
-  valueIn,
-} from '../traits/trait-predicates.ts';
 import { failuresMin } from '../traits/significance.ts';
 import {
   correlatedTermsOf,
@@ -16,6 +9,13 @@ import {
   findSuspectTraits,
   isBeyondChance,
 } from '../traits/suspect-traits.ts';
+import {
+  hasTrait,
+  lacksTrait,
+  type MessageTerms,
+  shareHaving,
+  valueIn,
+} from '../traits/trait-predicates.ts';
 import type { SampledSet, WaitQuestion } from './wait-sample.ts';
 
 export interface Flood {

@@ -8,12 +8,6 @@
 import { noiseMs } from '../../../../proto/shared/diagnosis/groups/load-changes.ts';
 import type { Steps } from '../../../../proto/shared/stepwise-work.ts';
 import { sumOf } from '../../../../proto/shared/sum.ts';
-import {
-  hasTrait,
-  isValueTerm,
-  lacksTrait,
-  type MessageTerms,
-} from '../traits/trait-predicates.ts';
 import { medianOf } from '../traits/number-ranges.ts';
 import { failuresMin } from '../traits/significance.ts';
 import {
@@ -24,6 +18,12 @@ import {
   isBeyondChance,
   type SuspectTrait,
 } from '../traits/suspect-traits.ts';
+import {
+  hasTrait,
+  isValueTerm,
+  lacksTrait,
+  type MessageTerms,
+} from '../traits/trait-predicates.ts';
 import type { SampledRun } from './wait-sample.ts';
 
 export type ComparedRun = MessageTerms & SampledRun;

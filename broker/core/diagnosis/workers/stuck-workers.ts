@@ -7,8 +7,8 @@ import {
   workerLabel,
 } from '../../../../proto/shared/diagnosis/worker-name.ts';
 import type { Steps } from '../../../../proto/shared/stepwise-work.ts';
-import { fieldOf, isValueTerm } from '../traits/trait-predicates.ts';
 import { findSuspectTraits, type SuspectTrait } from '../traits/suspect-traits.ts';
+import { fieldOf, isValueTerm } from '../traits/trait-predicates.ts';
 import type { ComparedRun } from '../waits/compare-run-times.ts';
 
 /** A worker with the time at which its last attempt ended, in any partition. */

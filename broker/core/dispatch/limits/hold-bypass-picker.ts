@@ -1,6 +1,6 @@
-import { takeFirst } from '../../take-first.ts';
 import type { ChosenMessage } from '../../groups/order/delivery-lane.ts';
 import { isScheduled } from '../../postpone/postponed-messages.ts';
+import { takeFirst } from '../../take-first.ts';
 import { type GroupWithLeases, keyCapacity, type LimitContext } from './delivery-limits.ts';
 import type { BypassMessage, Hold } from './holds.ts';
 

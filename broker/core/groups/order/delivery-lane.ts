@@ -8,8 +8,8 @@
 
 import { limits } from '../../../../proto/limits.ts';
 import { sumOf } from '../../../../proto/shared/sum.ts';
-import { takeFirst } from '../../take-first.ts';
 import { SortedTable, sortPositions, type TableRow } from '../../packed/sorted-table.ts';
+import { takeFirst } from '../../take-first.ts';
 import type { GroupOptions } from '../group-options.ts';
 
 /**

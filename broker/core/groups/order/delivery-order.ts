@@ -31,8 +31,8 @@
 // robin hold among its matches too.
 
 import { sumOf } from '../../../../proto/shared/sum.ts';
-import { takeFirst } from '../../take-first.ts';
 import { SortedTable, sortPositions, type TableRow } from '../../packed/sorted-table.ts';
+import { takeFirst } from '../../take-first.ts';
 import type { GroupOptions } from '../group-options.ts';
 import { DeliveryLane, indexedStates, type OrderedMessage, usesKeys } from './delivery-lane.ts';
 

@@ -28,10 +28,10 @@
 import { Entry } from '../../../../proto/log/log-messages.ts';
 import { isRecoveryBetween } from '../../cluster/recovery/cluster-timeline.ts';
 import { scanLimit } from '../../dispatch/backlog-reader.ts';
+import type { ReadRow } from '../../dispatch/decode-picked-messages.ts';
 import type { GroupDispatcher } from '../../dispatch/group-dispatcher.ts';
 import { isNonceOf } from '../../dispatch/leases/lease-nonce.ts';
 import type { LeaseClaim } from '../../dispatch/leases/lease-token.ts';
-import type { ReadRow } from '../../dispatch/decode-picked-messages.ts';
 import { messageSize } from '../../groups/data-partition-state.ts';
 import type { OffsetRun } from '../../groups/offset-index.ts';
 import { runDispatcher } from '../dispatch-runner.ts';

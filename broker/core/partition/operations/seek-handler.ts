@@ -4,9 +4,9 @@ import {
   type IFilledMessage,
   type IMessage,
 } from '../../../../proto/log/log-messages.ts';
+import type { ReadRow } from '../../dispatch/decode-picked-messages.ts';
 import type { GroupDispatcher } from '../../dispatch/group-dispatcher.ts';
 import type { EndingMessage } from '../../dispatch/leases/lease.ts';
-import type { ReadRow } from '../../dispatch/decode-picked-messages.ts';
 import { messageSize } from '../../groups/data-partition-state.ts';
 import type { DeliveryGroup, Seek } from '../../groups/delivery-group.ts';
 import { backlogStart, isSeekStalled } from '../../groups/group-seek.ts';

@@ -4,6 +4,7 @@ import type { ErrorCode } from '../../../../proto/error-catalogue.ts';
 import { exactObject, QueueName } from '../../../../proto/http/common-schemas.ts';
 import { EventsHeaders, EventsQuery } from '../../../../proto/http/event-stream.ts';
 import { FinishedPage, FinishedQuery } from '../../../../proto/http/finished-messages.ts';
+import { ComparedVerdict, WhyQuery } from '../../../../proto/http/group-diagnosis.ts';
 import { IncidentList } from '../../../../proto/http/incidents.ts';
 import * as schemas from '../../../../proto/http/messages.ts';
 import { pollHeader, takesProcessHeader } from '../../../../proto/http/paths.ts';
@@ -13,7 +14,6 @@ import {
   PurgeResult,
   WorkerList,
 } from '../../../../proto/http/queues.ts';
-import { ComparedVerdict, WhyQuery } from '../../../../proto/http/group-diagnosis.ts';
 import { limits } from '../../../../proto/limits.ts';
 import type { GroupCalls } from '../../../router/groups/group-types.ts';
 import { browsePageJson, finishedPageJson } from '../bodies/message-json.ts';
@@ -21,10 +21,10 @@ import { withInstants } from '../bodies/timestamps.ts';
 import { MessageId, routeDefiner } from '../define-route.ts';
 import { disconnectSignalOf } from '../disconnect-signal.ts';
 import { messageLimit } from '../list-query.ts';
-import { consumerOf, type ReceiveCall, receive, settle } from '../send-receive-settle.ts';
 import { apiExamples } from '../openapi/api-examples.ts';
-import { countReserved, readWithinBudget, responseBytesMax } from '../reserve-response-memory.ts';
 import type { RestRoute, RouteContext } from '../request-middleware.ts';
+import { countReserved, readWithinBudget, responseBytesMax } from '../reserve-response-memory.ts';
+import { consumerOf, type ReceiveCall, receive, settle } from '../send-receive-settle.ts';
 import { streamHeaders } from '../sse/event-format.ts';
 import type { StreamOptions } from '../sse/event-stream.ts';
 

@@ -20,12 +20,12 @@ import { feedPageJson, latestMessagesJson } from '../bodies/message-json.ts';
 import { withInstants } from '../bodies/timestamps.ts';
 import { routeDefiner } from '../define-route.ts';
 import { apiExamples } from '../openapi/api-examples.ts';
+import type { RouteContext } from '../request-middleware.ts';
 import {
   pollWithinBudget,
   readWithinBudget,
   responseBytesMax,
 } from '../reserve-response-memory.ts';
-import type { RouteContext } from '../request-middleware.ts';
 import { streamFeed } from '../sse/feed-stream.ts';
 
 const route = routeDefiner('messages');

@@ -22,9 +22,9 @@ import {
   toMessagesToSend,
 } from '../bodies/messages-to-send.ts';
 import { MessageId, routeDefiner } from '../define-route.ts';
-import { isPacked, send } from '../send-receive-settle.ts';
 import { restOrigin } from '../report-refusals.ts';
 import type { RouteContext } from '../request-middleware.ts';
+import { isPacked, send } from '../send-receive-settle.ts';
 
 const route = routeDefiner('messages');
 

@@ -20,13 +20,6 @@ import { parseAnyJson, parseSendBody, readBody, type Validate } from '../bodies/
 import { GroupParams } from '../define-route.ts';
 import { checkRequestPart, reportFailure, toProblem } from '../error-responses.ts';
 import { countFailed } from '../heartbeat-rate-limit.ts';
-import {
-  type CallResult,
-  type ReceiveCall,
-  receive,
-  send,
-  settle,
-} from '../send-receive-settle.ts';
 import { recordFailure } from '../report-refusals.ts';
 import {
   bearerToken,
@@ -36,6 +29,13 @@ import {
 } from '../request-middleware.ts';
 import { SendHeaders } from '../routes/send.ts';
 import { startWhenAdmitted } from '../send-admission.ts';
+import {
+  type CallResult,
+  type ReceiveCall,
+  receive,
+  send,
+  settle,
+} from '../send-receive-settle.ts';
 import { UnsentResponses } from '../unsent-responses.ts';
 import { AckBatcher } from './ack-batcher.ts';
 import { SocketMemory } from './socket-memory.ts';

@@ -1,5 +1,5 @@
-import type { AckStep, MessageSupplier } from '../../../listeners/mqtt/outbox.ts';
 import type { Publication, ReceiverFields } from '../../../listeners/mqtt/message-conversion.ts';
+import type { AckStep, MessageSupplier } from '../../../listeners/mqtt/outbox.ts';
 import { PersistentSessionSender } from '../../../listeners/mqtt/persistent-session-sender.ts';
 import type { StoredMessage } from '../../../router/messages/message-types.ts';
 import type { ClientSession } from '../../../router/mqtt/client-session.ts';

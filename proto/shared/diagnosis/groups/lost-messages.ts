@@ -3,8 +3,8 @@
 import { sumOf } from '../../sum.ts';
 import { defineQueueCause } from '../cause-definition.ts';
 import { formatAge, formatCount } from '../format-text.ts';
-import { allowedFailures } from './finding-tolerances.ts';
 import { isLosingMessages } from './failed-attempts.ts';
+import { allowedFailures } from './finding-tolerances.ts';
 import {
   isMoving,
   unservedCounts,

@@ -22,7 +22,6 @@ import {
   splitFirstSentence,
   webhookStopText,
 } from '../format-text.ts';
-import { allowedFailures } from './finding-tolerances.ts';
 import {
   deadErrorOf,
   failedPercent,
@@ -34,6 +33,7 @@ import {
   recentDeadMs,
 } from './failed-attempts.ts';
 import { adviseOnFailures, throttlingAdvice } from './failure-advice.ts';
+import { allowedFailures } from './finding-tolerances.ts';
 import { changeFacts } from './load-changes.ts';
 import { allowedLosses } from './lost-messages.ts';
 import { adviseOnNotMoved, notMovedText } from './unmoved-dead-letters.ts';

@@ -4,9 +4,9 @@
 import { defineQueueCause } from '../cause-definition.ts';
 import { checkNodesAdvice, healthProblemRowOf } from '../cluster/unhealthy-nodes.ts';
 import { capitalized, formatAge, formatCount, formatRate } from '../format-text.ts';
-import { allowedWait } from './finding-tolerances.ts';
 import { deliveryLimitOf } from './delivery-limits.ts';
 import { isLosingMessages } from './failed-attempts.ts';
+import { allowedWait } from './finding-tolerances.ts';
 import { type GroupHealth, hasConsumers, isConsumed, overdueMs } from './group-health.ts';
 import { growingHolder } from './lease-growth.ts';
 import { changeLines } from './load-change-text.ts';

@@ -5,8 +5,8 @@
 import { type Advice, type CauseFacts, defineQueueCause } from '../cause-definition.ts';
 import type { HealthProblem } from '../cluster/node-problems.ts';
 import { formatAge, formatCount, formatRunTime } from '../format-text.ts';
-import { allowedWait, chosenWait } from './finding-tolerances.ts';
 import { deliveryLimitOf, isDeliveryStopped } from './delivery-limits.ts';
+import { allowedWait, chosenWait } from './finding-tolerances.ts';
 import { isConsumed } from './group-health.ts';
 import { changeLines } from './load-change-text.ts';
 import { changeFacts } from './load-changes.ts';

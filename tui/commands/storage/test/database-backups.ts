@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
-import { restoreStore } from '../../../../broker/admin/restore-store.ts';
 import { readStoppedStore } from '../../../../broker/admin/open-stopped-store.ts';
+import { restoreStore } from '../../../../broker/admin/restore-store.ts';
 import { StoreMetadata } from '../../../../broker/runtime/store/store-metadata.ts';
 import {
   contents,

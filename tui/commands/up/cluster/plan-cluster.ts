@@ -3,6 +3,7 @@ import { isDatabaseUrl, nodeDatabaseUrl } from '../../../../proto/shared/text/da
 import { optionName } from '../../../text/option-text.ts';
 import { usageError } from '../../command-error.ts';
 import { secretVariable } from '../../serve/cluster-options.ts';
+import { variableName } from '../../serve/env-and-config-file.ts';
 import {
   type NodeOptions,
   nodeOptions,
@@ -10,7 +11,6 @@ import {
   type ServeSettings,
   storeLocationOf,
 } from '../../serve/node-options.ts';
-import { variableName } from '../../serve/env-and-config-file.ts';
 import type { Env } from '../../shell/shell.ts';
 import { planAddresses } from './node-addresses.ts';
 

@@ -4,13 +4,14 @@ import type { AddressesQuery, AddressPage, AddressRow } from '../../../client/cl
 import { hasErrorCode } from '../../../operations/has-error-code.ts';
 import { shortDurationText, slowRateText, thousandsText } from '../../../text/number-text.ts';
 import { incompleteText } from '../../../text/routing-text.ts';
+import type { PollCall } from '../../data-poller.ts';
 import { type ListColumn, plainTable, zeroSign } from '../../lists/columns.ts';
 import { List, type RowsQuery } from '../../lists/list.ts';
 import { TextPane } from '../../lists/text-pane.ts';
 import { decodeActions } from '../../messages/decode-action.ts';
 import { feedAction } from '../../messages/feed-page.ts';
-import { withDecoding } from '../../messages/message-model.ts';
 import { historyLines } from '../../messages/message-history.ts';
+import { withDecoding } from '../../messages/message-model.ts';
 import { formatColumn } from '../../messages/payload-columns.ts';
 import {
   isEncoded,
@@ -20,7 +21,6 @@ import {
 } from '../../messages/payload-rendering.ts';
 import { publishAction } from '../../messages/topic-browser.ts';
 import type { Page, PlacedPane, ScreenAction } from '../../page.ts';
-import type { PollCall } from '../../data-poller.ts';
 import { commandAction } from '../../run-command-form.ts';
 import type { Screen } from '../../screen.ts';
 import { type Area, type Box, type Size, splitColumns, splitRows } from '../../terminal/box.ts';

@@ -1,9 +1,9 @@
 import { eventHelp } from '../../../../proto/event-table.ts';
 import type { ClusterEvents } from '../../../client/client.ts';
 import { shortDurationText, timeOfDayText, zoneSuffix } from '../../../text/number-text.ts';
+import type { PollFetch } from '../../data-poller.ts';
 import { List } from '../../lists/list.ts';
 import { type Page, type Pane, placePanes } from '../../page.ts';
-import type { PollFetch } from '../../data-poller.ts';
 import type { Screen, ScreenView } from '../../screen.ts';
 import { splitRows } from '../../terminal/box.ts';
 import { paragraph, span } from '../../terminal/styled-line.ts';

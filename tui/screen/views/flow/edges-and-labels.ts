@@ -11,8 +11,8 @@ import { type Line, span, type TextSpan } from '../../terminal/styled-line.ts';
 import { textWidth, truncateName, truncateText } from '../../terminal/text-width.ts';
 import type { StyleToken } from '../../terminal/theme.ts';
 import type { ListedGroup } from '../queues/queues-and-subscriptions.ts';
-import type { LaneClients, LaneWorkers } from './producers-and-consumers.ts';
 import { type Lane, troublesOf } from './map-lanes.ts';
+import type { LaneClients, LaneWorkers } from './producers-and-consumers.ts';
 
 /** The path of messages between two items on the map. */
 export interface Edge {

@@ -2,6 +2,7 @@
 import { unsettledCount } from '../../../operations/group-description.ts';
 import { commaCountText, shortRateText, thousandsText } from '../../../text/number-text.ts';
 import { errorText } from '../../broker-connection.ts';
+import type { PollResult } from '../../data-poller.ts';
 import { reasonWithAdvice } from '../../diagnosis/advice-text.ts';
 import { readComparedReasons } from '../../diagnosis/message-comparison.ts';
 import { linesWithSign, reasonStyle, statOrUnknown } from '../../diagnosis/verdict-style.ts';
@@ -14,7 +15,6 @@ import {
   type ScreenAction,
   withSpareRows,
 } from '../../page.ts';
-import type { PollResult } from '../../data-poller.ts';
 import type { Screen } from '../../screen.ts';
 import { type Box, clamp, type Size } from '../../terminal/box.ts';
 import { type Line, paragraph, span } from '../../terminal/styled-line.ts';
@@ -22,7 +22,6 @@ import { chartPane } from '../queues/chart-pane.ts';
 import { groupActions, nounOf } from '../queues/queues-and-subscriptions.ts';
 import { nounLabels, type ResourceNoun, showResource } from '../resource-page.ts';
 import { hasDeadBranch, namesText, receiverLabel, sendersOf } from './edges-and-labels.ts';
-import { readLaneClients } from './producers-and-consumers.ts';
 import {
   byUrgency,
   chooseLanes,
@@ -36,6 +35,7 @@ import {
 } from './map-lanes.ts';
 import { headingRowsFor, laneRowsFor, mapRowsFor, widthsAt } from './map-layout.ts';
 import { type CursorStop, type DrawnLane, MapRenderer, type MapScene } from './map-renderer.ts';
+import { readLaneClients } from './producers-and-consumers.ts';
 
 /** The shortest time between two steps of the dots. The frames of keys come more often. */
 const stepMs = 200;

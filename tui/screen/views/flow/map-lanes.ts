@@ -3,10 +3,10 @@
 import type { Reason } from '../../../../proto/shared/diagnosis/groups/verdict.ts';
 import type { ListSort } from '../../../../proto/shared/text/search/list-search.ts';
 import type { Chasqui, Topic } from '../../../client/client.ts';
-import { unsettledCount } from '../../../operations/group-description.ts';
 import { fetchListWindow, type ListedByNoun } from '../../../operations/fetch-resource-overview.ts';
-import { troublesIn, weightOf } from '../../diagnosis/verdict-style.ts';
+import { unsettledCount } from '../../../operations/group-description.ts';
 import type { PollCall } from '../../data-poller.ts';
+import { troublesIn, weightOf } from '../../diagnosis/verdict-style.ts';
 import { fetchGroup, type ListedGroup, nounOf } from '../queues/queues-and-subscriptions.ts';
 import type { ResourceNoun } from '../resource-page.ts';
 

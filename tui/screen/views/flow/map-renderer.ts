@@ -26,9 +26,9 @@ import {
   troublesByEdge,
   wireToken,
 } from './edges-and-labels.ts';
-import type { LaneClients } from './producers-and-consumers.ts';
 import { everyTopic, type Lane } from './map-lanes.ts';
 import { type ColumnRange, columnsOf } from './map-layout.ts';
+import type { LaneClients } from './producers-and-consumers.ts';
 
 /** A position on a lane at which the cursor can stand. */
 export type CursorStop = 'senders' | 'topic' | 'group' | 'dead';

@@ -3,9 +3,9 @@
 import { sumOf } from '../../../../proto/shared/sum.ts';
 import { topicOfMqttFilter } from '../../../../proto/shared/text/topics/mqtt-names.ts';
 import type { Reason, Schedule, Topic } from '../../../client/client.ts';
+import type { PollCall } from '../../data-poller.ts';
 import { readComparison } from '../../diagnosis/message-comparison.ts';
 import { troublesIn } from '../../diagnosis/verdict-style.ts';
-import type { PollCall } from '../../data-poller.ts';
 import type { Screen } from '../../screen.ts';
 import { type ListedGroup, nounOf } from '../queues/queues-and-subscriptions.ts';
 import { nounLabels } from '../resource-page.ts';

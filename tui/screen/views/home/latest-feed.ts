@@ -1,10 +1,10 @@
 import { sumOf } from '../../../../proto/shared/sum.ts';
 import type { FeedMessageJson } from '../../../client/client.ts';
 import { timeOfDayText } from '../../../text/number-text.ts';
-import { messageMatcher, type ShownMessage, toMessage } from '../../messages/message-model.ts';
-import { MessageList } from '../../messages/message-list.ts';
-import { editAction } from '../../messages/repair-actions.ts';
 import type { PollCall, PollResult } from '../../data-poller.ts';
+import { MessageList } from '../../messages/message-list.ts';
+import { messageMatcher, type ShownMessage, toMessage } from '../../messages/message-model.ts';
+import { editAction } from '../../messages/repair-actions.ts';
 import type { Screen } from '../../screen.ts';
 import { span } from '../../terminal/styled-line.ts';
 import { truncateName } from '../../terminal/text-width.ts';

@@ -1,12 +1,12 @@
 import type { Subscription, Topic } from '../../../client/client.ts';
-import { unsettledCount } from '../../../operations/group-description.ts';
 import type { ListedByNoun } from '../../../operations/fetch-resource-overview.ts';
+import { unsettledCount } from '../../../operations/group-description.ts';
 import { commaCountText } from '../../../text/number-text.ts';
+import type { PollCall } from '../../data-poller.ts';
 import { statOrUnknown, worstFirst, worstStyle } from '../../diagnosis/verdict-style.ts';
 import { countCell, nameColumn, rateColumn } from '../../lists/columns.ts';
 import { List, type RowsQuery } from '../../lists/list.ts';
 import type { ScreenAction } from '../../page.ts';
-import type { PollCall } from '../../data-poller.ts';
 import type { Screen } from '../../screen.ts';
 import { fetchWindow, resourceColumns } from '../resource-page.ts';
 

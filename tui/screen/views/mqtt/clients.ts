@@ -7,12 +7,12 @@ import {
   filtersText,
 } from '../../../text/mqtt-client-text.ts';
 import { relativeText, thousandsText } from '../../../text/number-text.ts';
+import type { PollCall } from '../../data-poller.ts';
 import { isPartOfCommand } from '../../dialogs/palette-commands.ts';
 import { countCell, type ListColumn } from '../../lists/columns.ts';
 import { detailsPage } from '../../lists/details-page.ts';
 import { List, type ListSpec } from '../../lists/list.ts';
 import { type Page, type Pane, type ScreenAction, withSpareRows } from '../../page.ts';
-import type { PollCall } from '../../data-poller.ts';
 import { type CommandUse, commandAction } from '../../run-command-form.ts';
 import type { Screen, ScreenView } from '../../screen.ts';
 import { clickable, type Line, span } from '../../terminal/styled-line.ts';

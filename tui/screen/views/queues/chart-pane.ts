@@ -8,8 +8,8 @@ import {
 import type { History, Traffic } from '../../../client/client.ts';
 import { hasErrorCode } from '../../../operations/has-error-code.ts';
 import { shortNumberText, timeOfDayText } from '../../../text/number-text.ts';
-import type { Pane, ScreenAction } from '../../page.ts';
 import type { PollCall } from '../../data-poller.ts';
+import type { Pane, ScreenAction } from '../../page.ts';
 import type { Screen } from '../../screen.ts';
 import type { Size } from '../../terminal/box.ts';
 import { type Chart, chartLines, lowestCurveRows } from '../../terminal/charts.ts';

@@ -5,8 +5,8 @@ import { groupOptions } from '../../../../proto/options.ts';
 import { failureCauses } from '../../../../proto/shared/diagnosis/comparison/missing-comparison.ts';
 import { formatRunTime } from '../../../../proto/shared/diagnosis/format-text.ts';
 import type { Chasqui, Consumer } from '../../../client/client.ts';
-import { unsettledCount } from '../../../operations/group-description.ts';
 import type { ListedByNoun } from '../../../operations/fetch-resource-overview.ts';
+import { unsettledCount } from '../../../operations/group-description.ts';
 import { duplicatesSentence } from '../../../text/duplicates-text.ts';
 import {
   ackTimeText,
@@ -17,6 +17,7 @@ import {
   thousandsText,
   timeLeftText,
 } from '../../../text/number-text.ts';
+import type { PollCall } from '../../data-poller.ts';
 import { reasonWithAdvice } from '../../diagnosis/advice-text.ts';
 import {
   advisedOption,
@@ -61,7 +62,6 @@ import {
 } from '../../messages/postpone-actions.ts';
 import { publishAction } from '../../messages/topic-browser.ts';
 import type { Page, ScreenAction } from '../../page.ts';
-import type { PollCall } from '../../data-poller.ts';
 import { type CommandUse, commandAction } from '../../run-command-form.ts';
 import type { Screen, ScreenView } from '../../screen.ts';
 import { type Line, paragraph } from '../../terminal/styled-line.ts';

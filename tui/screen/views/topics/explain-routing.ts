@@ -1,9 +1,9 @@
 import type { RouteExplanation } from '../../../client/client.ts';
 import { explanationLines } from '../../../text/routing-text.ts';
 import { addConnectionFlags } from '../../../text/suggested-commands.ts';
+import type { PollCall } from '../../data-poller.ts';
 import { TextPane } from '../../lists/text-pane.ts';
 import { pageOf, type ScreenAction } from '../../page.ts';
-import type { PollCall } from '../../data-poller.ts';
 import { commandAction } from '../../run-command-form.ts';
 import type { Screen } from '../../screen.ts';
 import { paragraph, span } from '../../terminal/styled-line.ts';

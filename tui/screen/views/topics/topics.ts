@@ -4,6 +4,7 @@ import type { MqttClient, Topic } from '../../../client/client.ts';
 import { unsettledCount } from '../../../operations/group-description.ts';
 import { countsText, hiddenText } from '../../../text/hidden-count-text.ts';
 import { bytesText, durationText, thousandsText } from '../../../text/number-text.ts';
+import type { PollCall } from '../../data-poller.ts';
 import { topicPathField } from '../../dialogs/topic-path-field.ts';
 import {
   countCell,
@@ -19,7 +20,6 @@ import { openFeed } from '../../messages/feed-page.ts';
 import { mqttReceivers } from '../../messages/message-history.ts';
 import { TopicBrowser } from '../../messages/topic-browser.ts';
 import type { Page, ScreenAction } from '../../page.ts';
-import type { PollCall } from '../../data-poller.ts';
 import { type CommandUse, commandAction } from '../../run-command-form.ts';
 import type { Screen, ScreenView } from '../../screen.ts';
 import { paragraph } from '../../terminal/styled-line.ts';

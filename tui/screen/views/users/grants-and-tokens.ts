@@ -6,12 +6,12 @@ import type {
 } from '../../../../proto/http/grants-and-tokens.ts';
 import { timeLeftText } from '../../../text/number-text.ts';
 import { secretText } from '../../../text/token-text.ts';
+import type { PollFetch, PollResult } from '../../data-poller.ts';
 import { showSecret } from '../../dialogs/show-secret.ts';
 import { type ListColumn, nameColumn } from '../../lists/columns.ts';
 import { fetchAllPages } from '../../lists/fetch-all-pages.ts';
 import { List, type ListSpec } from '../../lists/list.ts';
 import { pageOf, type ScreenAction } from '../../page.ts';
-import type { PollFetch, PollResult } from '../../data-poller.ts';
 import { commandAction } from '../../run-command-form.ts';
 import type { Screen } from '../../screen.ts';
 

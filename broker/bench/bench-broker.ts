@@ -14,8 +14,8 @@ import type { NodeSettings } from '../main.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
 import { withZooKeeper, type ZooKeeperEnsemble } from '../test/rig/with-zookeeper.ts';
 import type { NodeRequest } from './bench-node.ts';
-import type { Scale } from './benchmark.ts';
-import { createQueues } from './create-queues.ts';
+import type { Scale } from './harness/benchmark.ts';
+import { createQueues } from './harness/create-queues.ts';
 
 const program = join(import.meta.dirname, `bench-node${extname(import.meta.filename)}`);
 

@@ -2,7 +2,7 @@
 // it serves.
 import { Session } from 'node:inspector/promises';
 import type { NodeSettings } from '../main.ts';
-import { startProfile, timeTicks } from './measure.ts';
+import { startProfile, timeTicks } from './harness/measure.ts';
 
 // The variable names the `broker/main.js` of a release, whose package has no benchmarks.
 const { BENCH_NODE_MAIN: main } = process.env;

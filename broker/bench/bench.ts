@@ -3,7 +3,7 @@
 import { existsSync, statfsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { parseArgs } from 'node:util';
-import type { Benchmark, BenchResult, Scale } from './benchmark.ts';
+import type { Benchmark, BenchResult, Scale } from './harness/benchmark.ts';
 import { failover, forward, partitions } from './cluster.bench.ts';
 import { cure } from './cure.bench.ts';
 import { distance, stores } from './distance.bench.ts';
@@ -18,7 +18,7 @@ import { fleet, mqtt } from './mqtt.bench.ts';
 import { receive, send } from './node.bench.ts';
 import { overload } from './overload.bench.ts';
 import { clusterPeers, peers } from './peers.bench.ts';
-import { reportConditions, reportResult } from './report.ts';
+import { reportConditions, reportResult } from './harness/report.ts';
 import { starterIn } from './rivals/chasqui.ts';
 import { screen } from './screen.bench.ts';
 import { smallCluster } from './small-cluster.bench.ts';

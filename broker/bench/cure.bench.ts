@@ -4,7 +4,7 @@ import { adviceOf } from '../../proto/shared/diagnosis/advice.ts';
 import type { Chasqui, ReceivedMessage } from '../../tui/client/client.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
 import { startCluster, withBenchZooKeeper } from './bench-broker.ts';
-import type { Benchmark, BenchResult, Finding } from './benchmark.ts';
+import type { Benchmark, BenchResult, Finding } from './harness/benchmark.ts';
 
 const jobMs = 10;
 const slots = 8;

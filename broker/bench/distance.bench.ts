@@ -1,4 +1,4 @@
-import type { Benchmark, BenchResult, Finding, Scale } from './benchmark.ts';
+import type { Benchmark, BenchResult, Finding, Scale } from './harness/benchmark.ts';
 import {
   allStores,
   bareInsert,

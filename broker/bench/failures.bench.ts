@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { limits } from '../../proto/limits.ts';
 import { type BenchBroker, startBroker } from './bench-broker.ts';
-import type { Benchmark, BenchResult, Finding, Scale } from './benchmark.ts';
-import { createQueues } from './create-queues.ts';
-import { readThreadTimes, sumTimes } from './measure.ts';
+import type { Benchmark, BenchResult, Finding, Scale } from './harness/benchmark.ts';
+import { createQueues } from './harness/create-queues.ts';
+import { readThreadTimes, sumTimes } from './harness/measure.ts';
 
 interface Workload {
   readonly what: string;

@@ -5,10 +5,10 @@ import { clusterPaths, queuePaths } from '../../proto/http/paths.ts';
 import { makeDevCertificates } from '../admin/dev-certificates.ts';
 import type { NodeSettings } from '../main.ts';
 import { type BenchBroker, nodeSettings, openSession, queue, startBroker } from './bench-broker.ts';
-import type { Benchmark, BenchResult, Finding, Row, Scale } from './benchmark.ts';
-import { createQueues } from './create-queues.ts';
-import { measure, median, sumTimes, type WorkResult } from './measure.ts';
-import { textPayload } from './traffic.ts';
+import type { Benchmark, BenchResult, Finding, Row, Scale } from './harness/benchmark.ts';
+import { createQueues } from './harness/create-queues.ts';
+import { measure, median, sumTimes, type WorkResult } from './harness/measure.ts';
+import { textPayload } from './harness/traffic.ts';
 
 const many = 500;
 const single = 10;

@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { extname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { withNodeSettings } from '../../tui/commands/serve/v8-and-malloc-settings.ts';
-import type { Benchmark, Finding } from './benchmark.ts';
-import { readKilobytes, readThreadTimes, sumTimes } from './measure.ts';
+import type { Benchmark, Finding } from './harness/benchmark.ts';
+import { readKilobytes, readThreadTimes, sumTimes } from './harness/measure.ts';
 
 const program = join(import.meta.dirname, `../../tui/main${extname(import.meta.filename)}`);
 

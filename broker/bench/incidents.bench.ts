@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Incident } from '../../proto/shared/diagnosis/incidents/incidents.ts';
 import { type BenchBroker, startBroker } from './bench-broker.ts';
-import type { Benchmark, BenchResult, Finding, Scale } from './benchmark.ts';
-import { createQueues } from './create-queues.ts';
-import { readThreadTimes, sumTimes } from './measure.ts';
+import type { Benchmark, BenchResult, Finding, Scale } from './harness/benchmark.ts';
+import { createQueues } from './harness/create-queues.ts';
+import { readThreadTimes, sumTimes } from './harness/measure.ts';
 
 const atOnce = 50;
 const minuteMs = 60_000;

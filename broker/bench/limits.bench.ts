@@ -6,10 +6,10 @@ import {
   startCluster,
   withBenchZooKeeper,
 } from './bench-broker.ts';
-import type { Benchmark, BenchResult } from './benchmark.ts';
+import type { Benchmark, BenchResult } from './harness/benchmark.ts';
 import { cases, largest } from './limits/cases.ts';
 import { type Cost, Trial } from './limits/trial.ts';
-import { keepSending } from './traffic.ts';
+import { keepSending } from './harness/traffic.ts';
 
 const heapMegabytes = 256;
 const listen = ['http://127.0.0.1:0', 'mqtt://127.0.0.1:0'];

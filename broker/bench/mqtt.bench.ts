@@ -5,8 +5,8 @@ import codec, { type IConnectPacket, type Packet } from 'mqtt-packet';
 import { sumOf } from '../../proto/shared/sum.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
 import { type BenchBroker, mqttUrlOf, startBroker } from './bench-broker.ts';
-import type { Benchmark, Finding, Row, Scale } from './benchmark.ts';
-import { measure, type WorkResult } from './measure.ts';
+import type { Benchmark, Finding, Row, Scale } from './harness/benchmark.ts';
+import { measure, type WorkResult } from './harness/measure.ts';
 import { findProgram, RivalServers } from './rivals/rival.ts';
 import { startMosquitto } from './rivals/rivals.ts';
 

@@ -1,8 +1,15 @@
 import { queue, startBroker } from './bench-broker.ts';
-import type { Benchmark, Finding } from './benchmark.ts';
-import { createQueues } from './create-queues.ts';
-import { measure } from './measure.ts';
-import { drain, inFlight, max, messagesPerSecond, type SendPlan, sendMany } from './traffic.ts';
+import type { Benchmark, Finding } from './harness/benchmark.ts';
+import { createQueues } from './harness/create-queues.ts';
+import { measure } from './harness/measure.ts';
+import {
+  drain,
+  inFlight,
+  max,
+  messagesPerSecond,
+  type SendPlan,
+  sendMany,
+} from './harness/traffic.ts';
 
 export const send: Benchmark = {
   name: 'send',

@@ -5,8 +5,8 @@ import {
   startCluster,
   withBenchZooKeeper,
 } from './bench-broker.ts';
-import type { Benchmark, BenchResult, Finding, Row, Scale } from './benchmark.ts';
-import { type Measured, median } from './measure.ts';
+import type { Benchmark, BenchResult, Finding, Row, Scale } from './harness/benchmark.ts';
+import { type Measured, median } from './harness/measure.ts';
 import { bullMq, bullMqOnPostgres } from './rivals/bull-mq.ts';
 import { chasquiCalls, otherCheckout } from './rivals/chasqui.ts';
 import { type Calls, findProgram, type Rival, type Send, startRival } from './rivals/rival.ts';

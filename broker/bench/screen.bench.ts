@@ -2,9 +2,9 @@ import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { limits } from '../../proto/limits.ts';
 import { type BenchBroker, queue, startBroker } from './bench-broker.ts';
-import type { Benchmark, BenchResult, Finding, Scale } from './benchmark.ts';
-import { createQueues } from './create-queues.ts';
-import { readThreadTimes, sumTimes } from './measure.ts';
+import type { Benchmark, BenchResult, Finding, Scale } from './harness/benchmark.ts';
+import { createQueues } from './harness/create-queues.ts';
+import { readThreadTimes, sumTimes } from './harness/measure.ts';
 import { escapeKey, homeText, openScreen } from './open-screen.ts';
 
 type Screen = Awaited<ReturnType<typeof openScreen>>;

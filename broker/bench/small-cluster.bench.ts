@@ -15,13 +15,13 @@ import {
   queue,
   withBenchZooKeeper,
 } from './bench-broker.ts';
-import type { Benchmark, Scale } from './benchmark.ts';
-import { createQueues } from './create-queues.ts';
-import { Latency, readThreadTimes, sumTimes } from './measure.ts';
+import type { Benchmark, Scale } from './harness/benchmark.ts';
+import { createQueues } from './harness/create-queues.ts';
+import { Latency, readThreadTimes, sumTimes } from './harness/measure.ts';
 import { throttle } from './overload/throttle.ts';
-import { short, whole } from './report.ts';
+import { short, whole } from './harness/report.ts';
 import { loadStarter, nameOfCheckout } from './rivals/chasqui.ts';
-import { textPayload } from './traffic.ts';
+import { textPayload } from './harness/traffic.ts';
 
 const share = 0.1;
 const perSecond = 10;

@@ -1,6 +1,6 @@
 import { startBroker, startCluster, withBenchZooKeeper } from './bench-broker.ts';
-import type { Benchmark, BenchResult, Scale } from './benchmark.ts';
-import { whole } from './report.ts';
+import type { Benchmark, BenchResult, Scale } from './harness/benchmark.ts';
+import { whole } from './harness/report.ts';
 import { loadStarter, nameOfCheckout } from './rivals/chasqui.ts';
 import { findProgram } from './rivals/rival.ts';
 import { BacklogRows } from './steady/backlog-rows.ts';

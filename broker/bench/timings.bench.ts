@@ -3,8 +3,8 @@
 // for whole jobs.
 import { PartitionTimings } from '../core/diagnosis/trends/group-timings.ts';
 import { type BenchBroker, queue, startBroker } from './bench-broker.ts';
-import type { Benchmark, Finding, Scale } from './benchmark.ts';
-import { readThreadTimes, sumTimes } from './measure.ts';
+import type { Benchmark, Finding, Scale } from './harness/benchmark.ts';
+import { readThreadTimes, sumTimes } from './harness/measure.ts';
 
 const workers = Array.from({ length: 32 }, (_, n) => ({
   user: 'bench',

@@ -1,8 +1,8 @@
 import type { NodeSettings } from '../main.ts';
 import { clusterSettings, withBenchZooKeeper } from './bench-broker.ts';
-import type { Benchmark, BenchResult, Scale } from './benchmark.ts';
-import { sumTimes } from './measure.ts';
-import { short } from './report.ts';
+import type { Benchmark, BenchResult, Scale } from './harness/benchmark.ts';
+import { sumTimes } from './harness/measure.ts';
+import { short } from './harness/report.ts';
 import { loadCheckout, thisCheckout } from './rivals/chasqui.ts';
 import { findProgram } from './rivals/rival.ts';
 import { startChasqui, startRabbit, type TopicBroker } from './topics/brokers.ts';

@@ -1,5 +1,5 @@
 import * as assert from 'uvu/assert';
-import { createQueues } from '../../broker/bench/create-queues.ts';
+import { createQueues } from '../../broker/bench/harness/create-queues.ts';
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
 import { connect } from '../client/client.ts';
 import { quit, withUpCommand } from './with-up-command.ts';

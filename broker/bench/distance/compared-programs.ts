@@ -5,11 +5,11 @@ import { SharedServer } from '../../test/rig/shared-server.ts';
 import { type MysqlRig, withMariadb, withMysql } from '../../test/rig/with-mysql.ts';
 import { type PostgresRig, postgresProgram, withPostgres } from '../../test/rig/with-postgres.ts';
 import { atExit, type BenchBroker, queue } from '../bench-broker.ts';
-import type { Scale } from '../benchmark.ts';
+import type { Scale } from '../harness/benchmark.ts';
 import { type Checkout, queueCalls } from '../rivals/chasqui.ts';
 import type { Calls } from '../rivals/rival.ts';
 import { payload, withWorker } from '../steady/load.ts';
-import { inFlight, keepSending } from '../traffic.ts';
+import { inFlight, keepSending } from '../harness/traffic.ts';
 import type { Relay } from './relay.ts';
 
 export type Server = PostgresRig | MysqlRig;

@@ -2,8 +2,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { waitUntil } from '../../test/rig/wait-until.ts';
 import { queue } from '../bench-broker.ts';
-import type { Scale } from '../benchmark.ts';
-import { median } from '../measure.ts';
+import type { Scale } from '../harness/benchmark.ts';
+import { median } from '../harness/measure.ts';
 import { type Checkout, queueCalls } from '../rivals/chasqui.ts';
 import { fill, sqlite, startNode } from './compared-programs.ts';
 import { startRelay } from './relay.ts';

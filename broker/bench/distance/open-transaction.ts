@@ -1,12 +1,12 @@
 // The rows of `distance` with PostgreSQL's CPU time for a commit beside an open write transaction.
 // Such a transaction keeps all old versions of a row that each commit updates.
 import { queue } from '../bench-broker.ts';
-import type { Scale } from '../benchmark.ts';
-import { measure, sumTimes } from '../measure.ts';
-import { whole } from '../report.ts';
+import type { Scale } from '../harness/benchmark.ts';
+import { measure, sumTimes } from '../harness/measure.ts';
+import { whole } from '../harness/report.ts';
 import { type Checkout, queueCalls } from '../rivals/chasqui.ts';
 import { payload } from '../steady/load.ts';
-import { keepSending } from '../traffic.ts';
+import { keepSending } from '../harness/traffic.ts';
 import { postgres, startNode, startServer } from './compared-programs.ts';
 import type { Cell, Results } from './results.ts';
 

@@ -3,7 +3,7 @@ import { type AddressInfo, connect, createServer } from 'node:net';
 import { extname, join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { payload } from '../steady/load.ts';
-import { keepSending } from '../traffic.ts';
+import { keepSending } from '../harness/traffic.ts';
 
 /** The server's port, and two numbers that a relay shares with its thread. */
 export interface RelayData {

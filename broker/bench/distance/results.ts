@@ -1,5 +1,5 @@
-import type { Scale } from '../benchmark.ts';
-import { short, whole } from '../report.ts';
+import type { Scale } from '../harness/benchmark.ts';
+import { short, whole } from '../harness/report.ts';
 import { thisCheckout } from '../rivals/chasqui.ts';
 import { ResultTable } from '../steady/result-table.ts';
 import type { Store } from './compared-programs.ts';

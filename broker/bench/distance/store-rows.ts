@@ -1,5 +1,5 @@
 // The rows of `distance` in which a relay is between a program and its database.
-import type { Scale } from '../benchmark.ts';
+import type { Scale } from '../harness/benchmark.ts';
 import {
   type Database,
   type Program,

@@ -1,12 +1,12 @@
 // The work that each program does with its store at several distances.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { queue } from '../bench-broker.ts';
-import type { Scale } from '../benchmark.ts';
-import { Latency, median } from '../measure.ts';
+import type { Scale } from '../harness/benchmark.ts';
+import { Latency, median } from '../harness/measure.ts';
 import type { Calls } from '../rivals/rival.ts';
 import { payload, sendAtRate, usualWorker, withWorker } from '../steady/load.ts';
 import { fallsBehind, latencyText } from '../steady/result-table.ts';
-import { inFlight, keepSending } from '../traffic.ts';
+import { inFlight, keepSending } from '../harness/traffic.ts';
 import { fill, type Program, type Side, sendAndWork } from './compared-programs.ts';
 import type { Relay } from './relay.ts';
 import { fewRounds, type Measurement } from './results.ts';

@@ -2,8 +2,8 @@ import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { crc32 } from 'node:zlib';
 import type { Chasqui, ReceivedMessage } from '../../../tui/client/client.ts';
-import { createQueues } from '../create-queues.ts';
-import { keepSending } from '../traffic.ts';
+import { createQueues } from '../harness/create-queues.ts';
+import { keepSending } from '../harness/traffic.ts';
 
 /** Each payload begins with this text, so that a search of the files finds it. */
 export const payloadPrefix = 'growth-payload';

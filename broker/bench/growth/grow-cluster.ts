@@ -8,7 +8,7 @@ import { sumOf } from '../../../proto/shared/sum.ts';
 import type { Chasqui } from '../../../tui/client/client.ts';
 import type { Operator } from '../../test/recovery/with-operator.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';
-import type { Scale } from '../benchmark.ts';
+import type { Scale } from '../harness/benchmark.ts';
 
 export const oldNodes = ['n1', 'n2', 'n3'];
 const newNodes = ['n4', 'n5', 'n6'];

@@ -5,8 +5,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { IConnectPacket } from 'mqtt-packet';
 import { PacketClient } from '../../test/mqtt/packet-client.ts';
 import { type BenchBroker, type BenchProcess, mqttUrlOf } from '../bench-broker.ts';
-import type { Scale } from '../benchmark.ts';
-import { readThreadTimes, sumTimes } from '../measure.ts';
+import type { Scale } from '../harness/benchmark.ts';
+import { readThreadTimes, sumTimes } from '../harness/measure.ts';
 
 /** The cost of one step on one node. All times are CPU time. */
 export interface Cost {

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { queue } from '../bench-broker.ts';
 import type { Send } from '../rivals/rival.ts';
 import { type Contender, connectTo } from '../steady/contenders.ts';
-import { textPayload } from '../traffic.ts';
+import { textPayload } from '../harness/traffic.ts';
 import { timeRecovery } from './flood.ts';
 import { throttleAll } from './throttle.ts';
 

@@ -6,8 +6,8 @@ import { type Chasqui, connect } from '../../../tui/client/client.ts';
 import type { NodeSettings } from '../../main.ts';
 import { type Commit, unpackRelease } from '../../test/compat/releases.ts';
 import { type BenchBroker, queue, startBroker } from '../bench-broker.ts';
-import type { Scale } from '../benchmark.ts';
-import { drain } from '../traffic.ts';
+import type { Scale } from '../harness/benchmark.ts';
+import { drain } from '../harness/traffic.ts';
 import type { Calls, Rival } from './rival.ts';
 
 /**

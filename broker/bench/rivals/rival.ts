@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 import { slowly, waitUntil } from '../../test/rig/wait-until.ts';
 import { atExit } from '../bench-broker.ts';
-import type { Measured } from '../measure.ts';
+import type { Measured } from '../harness/measure.ts';
 
 /** Sends one message with this text. Resolves when the broker has confirmed it. */
 export type Send = (payload: string) => Promise<unknown>;

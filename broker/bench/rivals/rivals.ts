@@ -8,7 +8,7 @@ import { connectAsync as connectMqtt } from 'mqtt';
 import { createClient as createRedis } from 'redis';
 import { freePorts } from '../../test/rig/free-ports.ts';
 import { queue } from '../bench-broker.ts';
-import { consumers, max } from '../traffic.ts';
+import { consumers, max } from '../harness/traffic.ts';
 import type { Calls, Rival, RivalServers, Send, WorkerPlan } from './rival.ts';
 
 export const host = '127.0.0.1';

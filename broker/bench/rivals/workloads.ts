@@ -1,8 +1,8 @@
 // The workloads that every broker is measured with. Each leaves the queue empty.
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Row } from '../benchmark.ts';
-import { Latency, type Measured, measure, type WorkResult } from '../measure.ts';
-import { inFlight, keepSending, messagesPerSecond, textPayload } from '../traffic.ts';
+import type { Row } from '../harness/benchmark.ts';
+import { Latency, type Measured, measure, type WorkResult } from '../harness/measure.ts';
+import { inFlight, keepSending, messagesPerSecond, textPayload } from '../harness/traffic.ts';
 import type { Calls, Send, WorkerPlan } from './rival.ts';
 
 /** A broker in the comparison. `producers` are its clients with a connection of their own. */

@@ -1,9 +1,9 @@
 // The traffic of `steady`.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { slowly, waitUntil } from '../../test/rig/wait-until.ts';
-import type { Latency } from '../measure.ts';
+import type { Latency } from '../harness/measure.ts';
 import type { Calls, Send, WorkerPlan } from '../rivals/rival.ts';
-import { textPayload } from '../traffic.ts';
+import { textPayload } from '../harness/traffic.ts';
 
 /** Returns a text whose JSON has this many KiB. */
 export const payloadOf = (kibibytes: number): string =>

@@ -3,7 +3,7 @@
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parentPort, workerData } from 'node:worker_threads';
-import { inFlight, keepSending } from '../traffic.ts';
+import { inFlight, keepSending } from '../harness/traffic.ts';
 import { type Address, connectTo } from './contenders.ts';
 import { payload, usualWorker } from './load.ts';
 

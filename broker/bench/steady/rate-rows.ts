@@ -2,11 +2,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { queue } from '../bench-broker.ts';
-import type { Row, Scale } from '../benchmark.ts';
-import { Latency, measure, median, readKilobytes, type WorkResult } from '../measure.ts';
-import { short, whole } from '../report.ts';
+import type { Row, Scale } from '../harness/benchmark.ts';
+import { Latency, measure, median, readKilobytes, type WorkResult } from '../harness/measure.ts';
+import { short, whole } from '../harness/report.ts';
 import type { Calls } from '../rivals/rival.ts';
-import { inFlight, keepSending } from '../traffic.ts';
+import { inFlight, keepSending } from '../harness/traffic.ts';
 import { type Contender, connectTo } from './contenders.ts';
 import { payload, payloadOf, sendAtRate, withWorker } from './load.ts';
 import { fallsBehind, latencyText, type ResultTable } from './result-table.ts';

@@ -1,5 +1,5 @@
-import type { Latency } from '../measure.ts';
-import { short } from '../report.ts';
+import type { Latency } from '../harness/measure.ts';
+import { short } from '../harness/report.ts';
 
 export const fallsBehind = 'falls behind';
 

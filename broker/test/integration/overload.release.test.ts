@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startBroker } from '../../bench/bench-broker.ts';
-import type { Scale } from '../../bench/benchmark.ts';
+import type { Scale } from '../../bench/harness/benchmark.ts';
 import { crowd } from '../../bench/overload/crowd.ts';
 import { flood } from '../../bench/overload/flood.ts';
 import { surge } from '../../bench/overload/surge.ts';

@@ -1,5 +1,5 @@
 import * as assert from 'uvu/assert';
-import { createQueues } from '../../../broker/bench/create-queues.ts';
+import { createQueues } from '../../../broker/bench/harness/create-queues.ts';
 import { keepRealFailureTimers } from '../../../broker/test/rig/failure-timers.ts';
 import { missingPackage, testUnless } from '../../../broker/test/rig/test-unless.ts';
 import { withCluster } from '../../../broker/test/rig/with-cluster.ts';

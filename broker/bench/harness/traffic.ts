@@ -1,4 +1,4 @@
-import type { Chasqui } from '../../tui/client/client.ts';
+import type { Chasqui } from '../../../tui/client/client.ts';
 import type { Row, Scale } from './benchmark.ts';
 import { Latency, type Measured, measure, type WorkResult } from './measure.ts';
 

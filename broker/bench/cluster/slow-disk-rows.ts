@@ -1,11 +1,11 @@
 // The rows of the failover benchmark in which one node's disk becomes slow.
 import { join } from 'node:path';
-import { missingSlowDisks, SlowDisk } from '../test/rig/slow-disk.ts';
-import { withTemporaryDirectory } from '../test/rig/temporary-directory.ts';
-import type { ZooKeeperEnsemble } from '../test/rig/with-zookeeper.ts';
-import { type BenchBroker, inSync, queue, startCluster } from './bench-broker.ts';
-import type { Finding, Scale } from './benchmark.ts';
-import { median } from './measure.ts';
+import { missingSlowDisks, SlowDisk } from '../../test/rig/slow-disk.ts';
+import { withTemporaryDirectory } from '../../test/rig/temporary-directory.ts';
+import type { ZooKeeperEnsemble } from '../../test/rig/with-zookeeper.ts';
+import { type BenchBroker, inSync, queue, startCluster } from '../bench-broker.ts';
+import type { Finding, Scale } from '../harness/benchmark.ts';
+import { median } from '../harness/measure.ts';
 
 const syncDelayMs = 250;
 /** The aim: within this time, sends take at most this many times their usual time again. */

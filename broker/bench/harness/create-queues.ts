@@ -1,4 +1,4 @@
-import { type Chasqui, ChasquiError } from '../../tui/client/client.ts';
+import { type Chasqui, ChasquiError } from '../../../tui/client/client.ts';
 
 type NewQueue = Parameters<Chasqui['queues']['create']>[0];
 

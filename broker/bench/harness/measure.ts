@@ -2,7 +2,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { Session } from 'node:inspector/promises';
 import { join } from 'node:path';
 import { createHistogram, type RecordableHistogram } from 'node:perf_hooks';
-import { sumOf } from '../../proto/shared/sum.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import type { Row, ThreadTimes } from './benchmark.ts';
 
 /** The result of a measured piece of work. */

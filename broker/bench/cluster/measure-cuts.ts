@@ -1,22 +1,22 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Cluster } from '../../proto/http/cluster.ts';
-import { queuePaths } from '../../proto/http/paths.ts';
-import { limits } from '../../proto/limits.ts';
-import { now } from '../test/faults/cluster/cluster-client.ts';
-import { serverBeside } from '../test/faults/cluster/cuts.ts';
-import { FaultCluster } from '../test/faults/cluster/fault-cluster.ts';
-import type { ServedNode } from '../test/faults/cluster/served-node.ts';
-import { deviceTimes } from '../test/faults/programs/devices.ts';
+import type { Cluster } from '../../../proto/http/cluster.ts';
+import { queuePaths } from '../../../proto/http/paths.ts';
+import { limits } from '../../../proto/limits.ts';
+import { now } from '../../test/faults/cluster/cluster-client.ts';
+import { serverBeside } from '../../test/faults/cluster/cuts.ts';
+import { FaultCluster } from '../../test/faults/cluster/fault-cluster.ts';
+import type { ServedNode } from '../../test/faults/cluster/served-node.ts';
+import { deviceTimes } from '../../test/faults/programs/devices.ts';
 import {
   createResources,
   nameIn,
   Programs,
   type Resources,
-} from '../test/faults/programs/programs.ts';
-import { RevokedToken, revokedWithinMs } from '../test/faults/programs/revoked-token.ts';
-import { missingNetworkNamespaces } from '../test/rig/network-namespaces.ts';
-import { longPatienceMs, patienceMs, slowly, waitUntil } from '../test/rig/wait-until.ts';
-import type { BenchResult, Scale } from './benchmark.ts';
+} from '../../test/faults/programs/programs.ts';
+import { RevokedToken, revokedWithinMs } from '../../test/faults/programs/revoked-token.ts';
+import { missingNetworkNamespaces } from '../../test/rig/network-namespaces.ts';
+import { longPatienceMs, patienceMs, slowly, waitUntil } from '../../test/rig/wait-until.ts';
+import type { BenchResult, Scale } from '../harness/benchmark.ts';
 import { type BenchTarget, type CutRow, cutRows, type Role } from './cut-rows.ts';
 import { type CutStats, cutHeadings, cutLegend, judgeCut, stallMs } from './cut-stats.ts';
 import { LeaderWatch } from './leader-watch.ts';

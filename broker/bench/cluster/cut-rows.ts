@@ -1,8 +1,8 @@
 // The rows of the failover benchmark that need network namespaces.
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { connect } from '../../tui/client/client.ts';
-import { type CutName, cuts, type Target } from '../test/faults/cluster/cuts.ts';
+import { connect } from '../../../tui/client/client.ts';
+import { type CutName, cuts, type Target } from '../../test/faults/cluster/cuts.ts';
 
 /**
  * The nodes that a row can choose. The last two say what the ZooKeeper server on the node's machine

@@ -1,11 +1,11 @@
-import { parseZooKeeperUrl } from '../coordinator/zookeeper/parse-zookeeper-url.ts';
-import { decodeRecord } from '../coordinator/zookeeper/znode-contents.ts';
-import { znodePaths } from '../coordinator/zookeeper/znode-paths.ts';
-import { ZooKeeperSession } from '../coordinator/zookeeper/zookeeper-session.ts';
-import { now } from '../test/faults/cluster/cluster-client.ts';
-import { clusterPath, clusterSecret } from '../test/faults/cluster/fault-cluster.ts';
-import { waitUntil } from '../test/rig/wait-until.ts';
-import type { ZooKeeperServer } from '../test/rig/zookeeper-server.ts';
+import { parseZooKeeperUrl } from '../../coordinator/zookeeper/parse-zookeeper-url.ts';
+import { decodeRecord } from '../../coordinator/zookeeper/znode-contents.ts';
+import { znodePaths } from '../../coordinator/zookeeper/znode-paths.ts';
+import { ZooKeeperSession } from '../../coordinator/zookeeper/zookeeper-session.ts';
+import { now } from '../../test/faults/cluster/cluster-client.ts';
+import { clusterPath, clusterSecret } from '../../test/faults/cluster/fault-cluster.ts';
+import { waitUntil } from '../../test/rig/wait-until.ts';
+import type { ZooKeeperServer } from '../../test/rig/zookeeper-server.ts';
 
 const everyMs = 200;
 const paths = znodePaths(clusterPath);

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Progress } from '../test/faults/programs/progress.ts';
+import { Progress } from '../../test/faults/programs/progress.ts';
 import { type CutStats, judgeCut } from './cut-stats.ts';
 
 /** Judges a cut of 20 s in which a worker succeeds each second, except between two times. */

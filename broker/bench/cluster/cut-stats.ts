@@ -1,5 +1,5 @@
-import { clientKinds, type Period, type Progress } from '../test/faults/programs/progress.ts';
-import { revokedWithinMs } from '../test/faults/programs/revoked-token.ts';
+import { clientKinds, type Period, type Progress } from '../../test/faults/programs/progress.ts';
+import { revokedWithinMs } from '../../test/faults/programs/revoked-token.ts';
 import type { CutRow } from './cut-rows.ts';
 
 /** A client does not work while it has no success for longer than this. */

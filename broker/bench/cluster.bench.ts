@@ -11,11 +11,11 @@ import {
   startCluster,
   withBenchZooKeeper,
 } from './bench-broker.ts';
+import { measureCuts } from './cluster/measure-cuts.ts';
+import { measureSlowDisks } from './cluster/slow-disk-rows.ts';
 import type { Benchmark, BenchResult, Finding, Scale } from './harness/benchmark.ts';
 import { createQueues } from './harness/create-queues.ts';
 import { median, readThreadTimes, sumTimes } from './harness/measure.ts';
-import { measureCuts } from './cluster/measure-cuts.ts';
-import { measureSlowDisks } from './cluster/slow-disk-rows.ts';
 import { compareTraffic } from './harness/traffic.ts';
 
 export const forward: Benchmark = {

@@ -1,4 +1,3 @@
-import type { Benchmark, BenchResult, Finding, Scale } from './harness/benchmark.ts';
 import {
   allStores,
   bareInsert,
@@ -13,6 +12,7 @@ import { measureOpenTransaction } from './distance/open-transaction.ts';
 import { timeEcho } from './distance/relay.ts';
 import { Results } from './distance/results.ts';
 import { measureStores } from './distance/store-rows.ts';
+import type { Benchmark, BenchResult, Finding, Scale } from './harness/benchmark.ts';
 import { loadCheckout, loadRelease, thisCheckout } from './rivals/chasqui.ts';
 import { findProgram } from './rivals/rival.ts';
 

@@ -5,7 +5,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Chasqui } from '../../tui/client/client.ts';
 import { type Operator, withOperator } from '../test/recovery/with-operator.ts';
 import { atExit, inSync, logIn, openSession, withBenchZooKeeper } from './bench-broker.ts';
-import type { Benchmark, BenchResult, Finding, Scale } from './harness/benchmark.ts';
 import {
   CheckedTraffic,
   payloadPrefix,
@@ -14,6 +13,7 @@ import {
   topicPartitions,
 } from './growth/checked-traffic.ts';
 import { type Growth, growCluster, oldNodes, type Period } from './growth/grow-cluster.ts';
+import type { Benchmark, BenchResult, Finding, Scale } from './harness/benchmark.ts';
 import { short, whole } from './harness/report.ts';
 
 const backlogPayloadBytes = 16 * 1024;

@@ -7,9 +7,9 @@ import {
   withBenchZooKeeper,
 } from './bench-broker.ts';
 import type { Benchmark, BenchResult } from './harness/benchmark.ts';
+import { keepSending } from './harness/traffic.ts';
 import { cases, largest } from './limits/cases.ts';
 import { type Cost, Trial } from './limits/trial.ts';
-import { keepSending } from './harness/traffic.ts';
 
 const heapMegabytes = 256;
 const listen = ['http://127.0.0.1:0', 'mqtt://127.0.0.1:0'];

@@ -1,8 +1,8 @@
 import type { Benchmark, BenchResult, Scale } from './harness/benchmark.ts';
+import { short, whole } from './harness/report.ts';
 import { crowd, reachSecondsMax } from './overload/crowd.ts';
 import { flood, recoverySecondsMax } from './overload/flood.ts';
 import { surge } from './overload/surge.ts';
-import { short, whole } from './harness/report.ts';
 import { findProgram } from './rivals/rival.ts';
 import type { Contender } from './steady/contenders.ts';
 import { singleNodes } from './steady.bench.ts';

@@ -18,10 +18,10 @@ import {
 import type { Benchmark, Scale } from './harness/benchmark.ts';
 import { createQueues } from './harness/create-queues.ts';
 import { Latency, readThreadTimes, sumTimes } from './harness/measure.ts';
-import { throttle } from './overload/throttle.ts';
 import { short, whole } from './harness/report.ts';
-import { loadStarter, nameOfCheckout } from './rivals/chasqui.ts';
 import { textPayload } from './harness/traffic.ts';
+import { throttle } from './overload/throttle.ts';
+import { loadStarter, nameOfCheckout } from './rivals/chasqui.ts';
 
 const share = 0.1;
 const perSecond = 10;

@@ -6,10 +6,10 @@ import { type MysqlRig, withMariadb, withMysql } from '../../test/rig/with-mysql
 import { type PostgresRig, postgresProgram, withPostgres } from '../../test/rig/with-postgres.ts';
 import { atExit, type BenchBroker, queue } from '../bench-broker.ts';
 import type { Scale } from '../harness/benchmark.ts';
+import { inFlight, keepSending } from '../harness/traffic.ts';
 import { type Checkout, queueCalls } from '../rivals/chasqui.ts';
 import type { Calls } from '../rivals/rival.ts';
 import { payload, withWorker } from '../steady/load.ts';
-import { inFlight, keepSending } from '../harness/traffic.ts';
 import type { Relay } from './relay.ts';
 
 export type Server = PostgresRig | MysqlRig;

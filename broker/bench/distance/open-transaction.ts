@@ -4,9 +4,9 @@ import { queue } from '../bench-broker.ts';
 import type { Scale } from '../harness/benchmark.ts';
 import { measure, sumTimes } from '../harness/measure.ts';
 import { whole } from '../harness/report.ts';
+import { keepSending } from '../harness/traffic.ts';
 import { type Checkout, queueCalls } from '../rivals/chasqui.ts';
 import { payload } from '../steady/load.ts';
-import { keepSending } from '../harness/traffic.ts';
 import { postgres, startNode, startServer } from './compared-programs.ts';
 import type { Cell, Results } from './results.ts';
 

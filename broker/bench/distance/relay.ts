@@ -2,8 +2,8 @@ import { once } from 'node:events';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { extname, join } from 'node:path';
 import { Worker } from 'node:worker_threads';
-import { payload } from '../steady/load.ts';
 import { keepSending } from '../harness/traffic.ts';
+import { payload } from '../steady/load.ts';
 
 /** The server's port, and two numbers that a relay shares with its thread. */
 export interface RelayData {

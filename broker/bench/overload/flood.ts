@@ -1,9 +1,9 @@
 // Thirty senders offer a broker twice the jobs that it can do, and then only a few.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { queue } from '../bench-broker.ts';
+import { textPayload } from '../harness/traffic.ts';
 import type { Send } from '../rivals/rival.ts';
 import { type Contender, connectTo } from '../steady/contenders.ts';
-import { textPayload } from '../harness/traffic.ts';
 import { throttleAll } from './throttle.ts';
 
 export interface FloodStats {

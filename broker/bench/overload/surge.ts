@@ -1,9 +1,9 @@
 // Thirty new clients connect to a broker that has just started, and send far more than it takes.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { queue } from '../bench-broker.ts';
+import { textPayload } from '../harness/traffic.ts';
 import type { Send } from '../rivals/rival.ts';
 import { type Contender, connectTo } from '../steady/contenders.ts';
-import { textPayload } from '../harness/traffic.ts';
 import { timeRecovery } from './flood.ts';
 import { throttleAll } from './throttle.ts';
 

@@ -2,8 +2,8 @@ import * as assert from 'uvu/assert';
 import { withTemporaryDirectory } from '../../test/rig/temporary-directory.ts';
 import { testUnless } from '../../test/rig/test-unless.ts';
 import { queue, startBroker } from '../bench-broker.ts';
-import { queueCalls } from '../rivals/chasqui.ts';
 import { keepSending } from '../harness/traffic.ts';
+import { queueCalls } from '../rivals/chasqui.ts';
 import { GarbageCounter } from './garbage-counter.ts';
 import { payload, withWorker } from './load.ts';
 

@@ -2,8 +2,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { slowly, waitUntil } from '../../test/rig/wait-until.ts';
 import type { Latency } from '../harness/measure.ts';
-import type { Calls, Send, WorkerPlan } from '../rivals/rival.ts';
 import { textPayload } from '../harness/traffic.ts';
+import type { Calls, Send, WorkerPlan } from '../rivals/rival.ts';
 
 /** Returns a text whose JSON has this many KiB. */
 export const payloadOf = (kibibytes: number): string =>

@@ -9,10 +9,10 @@ import { freePorts } from '../../test/rig/free-ports.ts';
 import { account, type BenchBroker, mqttUrlOf } from '../bench-broker.ts';
 import type { Scale } from '../harness/benchmark.ts';
 import type { Measured } from '../harness/measure.ts';
+import { keepSending } from '../harness/traffic.ts';
 import type { Checkout } from '../rivals/chasqui.ts';
 import { RivalServers, type Send } from '../rivals/rival.ts';
 import { host, startRabbitMq } from '../rivals/rivals.ts';
-import { keepSending } from '../harness/traffic.ts';
 
 /** The way of a row's messages from one producer to its consumers. */
 export interface Route {

@@ -3,10 +3,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { systemAfter, withinTime } from '../../runtime/time/clock.ts';
 import type { Row } from '../harness/benchmark.ts';
 import { Latency, measure } from '../harness/measure.ts';
+import { keepSending, textPayload } from '../harness/traffic.ts';
 import type { Send } from '../rivals/rival.ts';
 import { sendAtRate } from '../steady/load.ts';
 import { fallsBehind } from '../steady/result-table.ts';
-import { keepSending, textPayload } from '../harness/traffic.ts';
 import type { Route, TopicBroker } from './brokers.ts';
 
 export interface Workload extends Route {

@@ -6,7 +6,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startNode } from '../broker/main.ts';
 import { afterReadme, runPages } from '../broker/test/readme/document-commands.ts';
-import { freePorts } from '../broker/test/rig/free-ports.ts';
+import { freePorts } from '../broker/test/rig/network/free-ports.ts';
 import { withTemporaryDirectory } from '../broker/test/rig/temporary-directory.ts';
 import { registerUser } from '../broker/test/rig/test-users.ts';
 import { waitUntil } from '../broker/test/rig/wait-until.ts';

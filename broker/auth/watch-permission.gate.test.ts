@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { connect } from '../../tui/client/client.ts';
 import { rejection } from '../../tui/client/test/rejection.ts';
-import { withBrokerEdge } from '../test/rig/with-broker-edge.ts';
+import { withBrokerEdge } from '../test/rig/http/with-broker-edge.ts';
 import { withNode } from '../test/rig/with-node.ts';
 
 test('below feature level 4 the permission watch is not stored, and consume gets tickets', () =>

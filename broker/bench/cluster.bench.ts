@@ -3,7 +3,7 @@ import { request } from 'undici';
 import type { Cluster } from '../../proto/http/cluster.ts';
 import { queuePaths } from '../../proto/http/paths.ts';
 import { connect } from '../../tui/client/client.ts';
-import type { ZooKeeperEnsemble } from '../test/rig/with-zookeeper.ts';
+import type { ZooKeeperEnsemble } from '../test/rig/cluster/with-zookeeper.ts';
 import {
   type BenchBroker,
   inSync,

@@ -4,7 +4,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { unpackRelease } from '../../broker/test/compat/releases.ts';
 import { slowly, waitUntil } from '../../broker/test/rig/wait-until.ts';
-import { withCluster } from '../../broker/test/rig/with-cluster.ts';
+import { withCluster } from '../../broker/test/rig/cluster/with-cluster.ts';
 import { partitionOfQueue } from '../../proto/log/partition-hash.ts';
 import { type Chasqui, connect } from '../../tui/client/client.ts';
 import { withFailureRig } from '../test/failure-rig.ts';

@@ -4,7 +4,7 @@ import { promisify } from 'node:util';
 import * as assert from 'uvu/assert';
 import { withTemporaryDirectory } from '../../broker/test/rig/temporary-directory.ts';
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
-import { withProxy } from '../../broker/test/rig/with-proxy.ts';
+import { withProxy } from '../../broker/test/rig/network/with-proxy.ts';
 import { withFailureRig } from '../test/failure-rig.ts';
 
 const test = testUnless(missingPackage('golang-go'));

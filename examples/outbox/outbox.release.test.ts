@@ -7,7 +7,7 @@ import {
   type PostgresRig,
   postgresPackages,
   withPostgres,
-} from '../../broker/test/rig/with-postgres.ts';
+} from '../../broker/test/rig/databases/with-postgres.ts';
 import { example, type FailureRig, withFailureRig } from '../test/failure-rig.ts';
 
 const test = testUnless(missingPackage(...postgresPackages));

@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { startTestBroker } from 'chasqui/testing';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { freePorts } from '../../broker/test/rig/free-ports.ts';
+import { freePorts } from '../../broker/test/rig/network/free-ports.ts';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { withFailureRig } from '../test/failure-rig.ts';
 import { leaseMs, onQueue, runWorkerFailures } from '../test/worker-failures.ts';

@@ -1,4 +1,4 @@
-import { freePorts } from '../../broker/test/rig/free-ports.ts';
+import { freePorts } from '../../broker/test/rig/network/free-ports.ts';
 import { type NodeProcess, withNodeProcess } from '../../broker/test/rig/with-node-process.ts';
 import { type Chasqui, connect } from '../../tui/client/client.ts';
 import { RunningExample } from './running-example.ts';

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { anyCharacter } from '../../broker/test/rig/any-character.ts';
+import { anyCharacter } from '../../broker/test/rig/samples/any-character.ts';
 import * as withBuffer from './bytes.ts';
 
 /** Loads a second copy of the module while there is no `Buffer`, as in a browser. */

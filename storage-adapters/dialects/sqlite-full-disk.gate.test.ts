@@ -2,7 +2,11 @@ import { statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import Database from 'better-sqlite3';
 import * as assert from 'uvu/assert';
-import { missingSmallDisk, resizeDisk, withSmallDisk } from '../../broker/test/rig/small-disk.ts';
+import {
+  missingSmallDisk,
+  resizeDisk,
+  withSmallDisk,
+} from '../../broker/test/rig/disks/small-disk.ts';
 import { testUnless } from '../../broker/test/rig/test-unless.ts';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import {

@@ -1,6 +1,6 @@
 import * as assert from 'uvu/assert';
 import { startNode } from '../../broker/main.ts';
-import { withRoundTrips } from '../../broker/test/rig/round-trips.ts';
+import { withRoundTrips } from '../../broker/test/rig/network/round-trips.ts';
 import { withTemporaryDirectory } from '../../broker/test/rig/temporary-directory.ts';
 import { registerUser, userToken } from '../../broker/test/rig/test-users.ts';
 import { testNodeSettings } from '../../broker/test/rig/with-node.ts';

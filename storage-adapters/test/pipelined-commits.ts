@@ -1,6 +1,6 @@
 import { inspect } from 'node:util';
 import * as assert from 'uvu/assert';
-import { withRoundTrips } from '../../broker/test/rig/round-trips.ts';
+import { withRoundTrips } from '../../broker/test/rig/network/round-trips.ts';
 import { sampleBatch, sampleBytes, sampleRows, unlimited } from '../conformance/sample-rows.ts';
 import type { RegisterTest } from '../conformance/suite.ts';
 import { OpenedByAnother } from '../queries/node-row.ts';

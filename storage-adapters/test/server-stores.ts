@@ -1,6 +1,6 @@
 import { test as uvuTest } from 'uvu';
-import type { DatabaseProcess } from '../../broker/test/rig/database-process.ts';
-import { SharedServer } from '../../broker/test/rig/shared-server.ts';
+import type { DatabaseProcess } from '../../broker/test/rig/databases/database-process.ts';
+import { SharedServer } from '../../broker/test/rig/databases/shared-server.ts';
 import {
   missingPackage,
   type SkippableTest,
@@ -13,13 +13,13 @@ import {
   mysqlPackages,
   withMariadb,
   withMysql,
-} from '../../broker/test/rig/with-mysql.ts';
+} from '../../broker/test/rig/databases/with-mysql.ts';
 import {
   hastyPostgres,
   type PostgresRig,
   postgresPackages,
   withPostgres,
-} from '../../broker/test/rig/with-postgres.ts';
+} from '../../broker/test/rig/databases/with-postgres.ts';
 import { tablesOfStore } from '../../migrations/migrations.ts';
 import type { StoreData, StoreKind } from '../conformance/suite.ts';
 import { openStorage } from '../open-storage.ts';

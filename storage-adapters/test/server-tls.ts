@@ -2,7 +2,7 @@ import { chownSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { type CertificateFiles, makeDevCertificates } from '../../broker/admin/dev-certificates.ts';
-import { serverUser } from '../../broker/test/rig/database-process.ts';
+import { serverUser } from '../../broker/test/rig/databases/database-process.ts';
 import { withTemporaryDirectory } from '../../broker/test/rig/temporary-directory.ts';
 import { sampleBatch, unlimited } from '../conformance/sample-rows.ts';
 import type { RegisterTest } from '../conformance/suite.ts';

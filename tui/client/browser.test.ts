@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { readImports, withoutComments } from '../../broker/test/lint/read-imports.ts';
-import { freePorts } from '../../broker/test/rig/free-ports.ts';
+import { freePorts } from '../../broker/test/rig/network/free-ports.ts';
 import { ChasquiError, connect } from './browser.ts';
 import { rejection } from './test/rejection.ts';
 import { withNode, withNodeAndClient } from './test/with-node.ts';

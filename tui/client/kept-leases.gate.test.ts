@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type NodeSettings, startNode } from '../../broker/main.ts';
-import { followEvents } from '../../broker/test/rig/follow-events.ts';
+import { followEvents } from '../../broker/test/rig/http/follow-events.ts';
 import { withTemporaryDirectory } from '../../broker/test/rig/temporary-directory.ts';
 import { registerUser } from '../../broker/test/rig/test-users.ts';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';

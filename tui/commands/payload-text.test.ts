@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { jsonText, onOneLine } from '../../broker/test/rig/json-text-arbitrary.ts';
+import { jsonText, onOneLine } from '../../broker/test/rig/samples/json-text-arbitrary.ts';
 import { connect } from '../client/client.ts';
 import { withCommands } from './test/with-commands.ts';
 

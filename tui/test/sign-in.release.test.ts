@@ -1,5 +1,5 @@
 import * as assert from 'uvu/assert';
-import { freePorts } from '../../broker/test/rig/free-ports.ts';
+import { freePorts } from '../../broker/test/rig/network/free-ports.ts';
 import { withTemporaryDirectory } from '../../broker/test/rig/temporary-directory.ts';
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';

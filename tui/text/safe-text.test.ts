@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { anyCharacter } from '../../broker/test/rig/any-character.ts';
+import { anyCharacter } from '../../broker/test/rig/samples/any-character.ts';
 import { safeJson, safeLines, safeText } from './safe-text.ts';
 
 test('ordinary text of any script passes unchanged', () => {

@@ -5,7 +5,7 @@ import { ZooKeeperSession } from '../../coordinator/zookeeper/zookeeper-session.
 import { now } from '../../test/faults/cluster/cluster-client.ts';
 import { clusterPath, clusterSecret } from '../../test/faults/cluster/fault-cluster.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';
-import type { ZooKeeperServer } from '../../test/rig/zookeeper-server.ts';
+import type { ZooKeeperServer } from '../../test/rig/cluster/zookeeper-server.ts';
 
 const everyMs = 200;
 const paths = znodePaths(clusterPath);

@@ -14,7 +14,7 @@ import {
   type Resources,
 } from '../../test/faults/programs/programs.ts';
 import { RevokedToken, revokedWithinMs } from '../../test/faults/programs/revoked-token.ts';
-import { missingNetworkNamespaces } from '../../test/rig/network-namespaces.ts';
+import { missingNetworkNamespaces } from '../../test/rig/network/network-namespaces.ts';
 import { longPatienceMs, patienceMs, slowly, waitUntil } from '../../test/rig/wait-until.ts';
 import type { BenchResult, Scale } from '../harness/benchmark.ts';
 import { type BenchTarget, type CutRow, cutRows, type Role } from './cut-rows.ts';

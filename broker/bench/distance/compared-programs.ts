@@ -1,9 +1,13 @@
 // The programs that `distance` compares, and the stores that they use.
 import { join } from 'node:path';
 import { mysqlDirectory } from '../../test/install-system-packages.ts';
-import { SharedServer } from '../../test/rig/shared-server.ts';
-import { type MysqlRig, withMariadb, withMysql } from '../../test/rig/with-mysql.ts';
-import { type PostgresRig, postgresProgram, withPostgres } from '../../test/rig/with-postgres.ts';
+import { SharedServer } from '../../test/rig/databases/shared-server.ts';
+import { type MysqlRig, withMariadb, withMysql } from '../../test/rig/databases/with-mysql.ts';
+import {
+  type PostgresRig,
+  postgresProgram,
+  withPostgres,
+} from '../../test/rig/databases/with-postgres.ts';
 import { atExit, type BenchBroker, queue } from '../bench-broker.ts';
 import type { Scale } from '../harness/benchmark.ts';
 import { inFlight, keepSending } from '../harness/traffic.ts';

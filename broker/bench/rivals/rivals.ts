@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { connect as connectAmqp } from 'amqplib';
 import { connectAsync as connectMqtt } from 'mqtt';
 import { createClient as createRedis } from 'redis';
-import { freePorts } from '../../test/rig/free-ports.ts';
+import { freePorts } from '../../test/rig/network/free-ports.ts';
 import { queue } from '../bench-broker.ts';
 import { consumers, max } from '../harness/traffic.ts';
 import type { Calls, Rival, RivalServers, Send, WorkerPlan } from './rival.ts';

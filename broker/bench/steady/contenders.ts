@@ -4,7 +4,7 @@ import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect } from '../../../tui/client/client.ts';
-import { SlowDisk } from '../../test/rig/slow-disk.ts';
+import { SlowDisk } from '../../test/rig/disks/slow-disk.ts';
 import type { BenchBroker } from '../bench-broker.ts';
 import type { Scale } from '../harness/benchmark.ts';
 import type { Measured } from '../harness/measure.ts';

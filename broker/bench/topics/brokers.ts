@@ -5,7 +5,7 @@ import { connectAsync as connectMqtt, type IClientOptions } from 'mqtt';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import type { Chasqui, ReceivedMessage } from '../../../tui/client/client.ts';
 import type { NodeSettings } from '../../main.ts';
-import { freePorts } from '../../test/rig/free-ports.ts';
+import { freePorts } from '../../test/rig/network/free-ports.ts';
 import { account, type BenchBroker, mqttUrlOf } from '../bench-broker.ts';
 import type { Scale } from '../harness/benchmark.ts';
 import type { Measured } from '../harness/measure.ts';

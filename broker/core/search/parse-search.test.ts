@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
 import { causeIdOf } from '../../../proto/shared/diagnosis/error-pattern.ts';
 import { stepBytes } from '../../../proto/shared/text/json/json-reader.ts';
-import { celeryMessage } from '../../test/rig/celery-message.ts';
+import { celeryMessage } from '../../test/rig/samples/celery-message.ts';
 import { BrokerError } from '../broker-error.ts';
 import { parseSearch, parseSearchInSteps, searchFeatureLevel } from './parse-search.ts';
 import type { SearchedMessage } from './searched-message.ts';

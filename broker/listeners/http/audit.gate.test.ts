@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withBrokerEdge } from '../../test/rig/with-broker-edge.ts';
+import { withBrokerEdge } from '../../test/rig/http/with-broker-edge.ts';
 import { auditedFields, fieldForms } from '../audited-fields.ts';
 import { attributeNames } from '../sqs/queue-attributes.ts';
 import { isAudited } from './request-middleware.ts';

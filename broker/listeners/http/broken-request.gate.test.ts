@@ -4,7 +4,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { clusterPaths } from '../../../proto/http/paths.ts';
 import { limits } from '../../../proto/limits.ts';
-import { withHttpEdge } from '../../test/rig/with-http-edge.ts';
+import { withHttpEdge } from '../../test/rig/http/with-http-edge.ts';
 
 /**
  * Writes all requests at once. Returns everything received until the node closes the connection.

@@ -5,10 +5,10 @@ import { limits } from '../../../proto/limits.ts';
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
 import { StorageError } from '../../../storage-adapters/storage-adapter.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { AppResponse, Call } from '../../test/rig/call-app.ts';
+import type { AppResponse, Call } from '../../test/rig/http/call-app.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';
-import { type BrokerEdge, password, withBrokerEdge } from '../../test/rig/with-broker-edge.ts';
-import { withHttpEdge } from '../../test/rig/with-http-edge.ts';
+import { type BrokerEdge, password, withBrokerEdge } from '../../test/rig/http/with-broker-edge.ts';
+import { withHttpEdge } from '../../test/rig/http/with-http-edge.ts';
 
 interface World {
   readonly edge: BrokerEdge;

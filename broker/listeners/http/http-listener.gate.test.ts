@@ -12,7 +12,7 @@ import {
   alice,
   type RouterScript,
   scriptedRouter,
-} from '../../test/rig/with-http-edge.ts';
+} from '../../test/rig/http/with-http-edge.ts';
 import { ListenError, type ListenerContext, type OpenListener } from '../listener.ts';
 import { buildApp } from './app.ts';
 import { httpListener } from './http-listener.ts';

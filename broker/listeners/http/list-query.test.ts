@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Call } from '../../test/rig/call-app.ts';
-import { withBrokerEdge } from '../../test/rig/with-broker-edge.ts';
+import type { Call } from '../../test/rig/http/call-app.ts';
+import { withBrokerEdge } from '../../test/rig/http/with-broker-edge.ts';
 
 /** Creates the queues, topics and subscriptions `a` and `b`. */
 const withLists = (body: (alice: Call) => Promise<void>) =>

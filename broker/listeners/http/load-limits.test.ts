@@ -6,7 +6,12 @@ import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
 import { MemoryBudget } from '../../core/memory/memory-budget.ts';
 import type { Router } from '../../router/router.ts';
-import { accessToken, alice, scriptedRouter, withHttpEdge } from '../../test/rig/with-http-edge.ts';
+import {
+  accessToken,
+  alice,
+  scriptedRouter,
+  withHttpEdge,
+} from '../../test/rig/http/with-http-edge.ts';
 import { limitUploads } from './bodies/request-body.ts';
 import { LongPolls } from './long-polls.ts';
 

@@ -13,7 +13,7 @@ import {
   type Edge,
   type RouterScript,
   withHttpEdge,
-} from '../../test/rig/with-http-edge.ts';
+} from '../../test/rig/http/with-http-edge.ts';
 
 const path = '/v1/queues/orders/receive';
 const delivery: Delivery = {

@@ -3,8 +3,8 @@ import * as assert from 'uvu/assert';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { limits } from '../../../proto/limits.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { CallOptions } from '../../test/rig/call-app.ts';
-import { type EdgeScript, withHttpEdge } from '../../test/rig/with-http-edge.ts';
+import type { CallOptions } from '../../test/rig/http/call-app.ts';
+import { type EdgeScript, withHttpEdge } from '../../test/rig/http/with-http-edge.ts';
 
 type Case = readonly [
   why: string,

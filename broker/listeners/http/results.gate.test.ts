@@ -1,13 +1,13 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
-import { type Call, callerOf } from '../../test/rig/call-app.ts';
+import { type Call, callerOf } from '../../test/rig/http/call-app.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';
 import {
   type BrokerEdge,
   type BrokerEdgeOptions,
   withBrokerEdge,
-} from '../../test/rig/with-broker-edge.ts';
+} from '../../test/rig/http/with-broker-edge.ts';
 
 const jobs = '/v1/queues/jobs';
 

@@ -7,7 +7,7 @@ import { rejection } from '../../../tui/client/test/rejection.ts';
 import { missingPackage, testUnless } from '../../test/rig/test-unless.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';
 import { withNode } from '../../test/rig/with-node.ts';
-import { haproxy, nginx, withReverseProxy } from '../../test/rig/with-reverse-proxy.ts';
+import { haproxy, nginx, withReverseProxy } from '../../test/rig/network/with-reverse-proxy.ts';
 
 const test = testUnless(missingPackage('nginx', 'haproxy'));
 

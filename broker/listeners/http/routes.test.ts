@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import type { ClusterView } from '../../router/cluster/cluster-view.ts';
 import type { QueueView } from '../../router/lists/view-types.ts';
 import type { BrowsedMessage, SettleRequest } from '../../router/messages/message-types.ts';
-import { alice, type RouterScript, withHttpEdge } from '../../test/rig/with-http-edge.ts';
+import { alice, type RouterScript, withHttpEdge } from '../../test/rig/http/with-http-edge.ts';
 
 const counts = {
   accepted: 3,

@@ -3,9 +3,9 @@ import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
 import { TestClock, withRuntime } from '../../runtime/test/with-runtime.ts';
-import type { Call } from '../../test/rig/call-app.ts';
+import type { Call } from '../../test/rig/http/call-app.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';
-import { type BrokerEdge, withBrokerEdge } from '../../test/rig/with-broker-edge.ts';
+import { type BrokerEdge, withBrokerEdge } from '../../test/rig/http/with-broker-edge.ts';
 
 const path = '/v1/schedules/poll';
 const poll = { name: 'poll', queue: 'jobs', everyMs: 10_000, message: { payload: 1 } };

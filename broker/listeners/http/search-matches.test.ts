@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withBrokerEdge } from '../../test/rig/with-broker-edge.ts';
+import { withBrokerEdge } from '../../test/rig/http/with-broker-edge.ts';
 
 const search = 'json.customer:geheim';
 const messages = [{ payload: { customer: 'geheim' } }, { payload: { customer: 'other' } }];

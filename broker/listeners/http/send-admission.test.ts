@@ -7,7 +7,7 @@ import { AdaptiveTimeoutConnectors } from '../../../tui/client/connections/adapt
 import { upgradeToWebSocket } from '../../../tui/client/connections/websocket-upgrade.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { AdmissionQueues } from '../../runtime/admission-queue.ts';
-import { accessToken, withHttpEdge } from '../../test/rig/with-http-edge.ts';
+import { accessToken, withHttpEdge } from '../../test/rig/http/with-http-edge.ts';
 
 const headers = { authorization: `Bearer ${accessToken}`, 'content-type': packedBatchType };
 const loopback = { host: '127.0.0.1', port: 0 };

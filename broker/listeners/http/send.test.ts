@@ -8,7 +8,7 @@ import type {
   SendResult,
 } from '../../router/messages/message-types.ts';
 import type { Router } from '../../router/router.ts';
-import { alice, withHttpEdge } from '../../test/rig/with-http-edge.ts';
+import { alice, withHttpEdge } from '../../test/rig/http/with-http-edge.ts';
 
 const path = '/v1/queues/orders/messages';
 const producerId = 'producer-0123456789';

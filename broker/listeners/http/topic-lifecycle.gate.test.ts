@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Call } from '../../test/rig/call-app.ts';
+import type { Call } from '../../test/rig/http/call-app.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';
 import {
   ack,

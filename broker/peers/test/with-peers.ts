@@ -1,7 +1,7 @@
 import type { PeerHandlers } from '../../runtime/membership/peer-network.ts';
 import type { After } from '../../runtime/time/clock.ts';
 import { NodeClock } from '../../runtime/time/node-clock.ts';
-import { FaultProxy } from '../../test/rig/with-proxy.ts';
+import { FaultProxy } from '../../test/rig/network/with-proxy.ts';
 import { GrpcPeerNetwork, type GrpcPeerOptions } from '../grpc-peer-network.ts';
 
 /** A test node: its network, the events that it received, and its handlers. */

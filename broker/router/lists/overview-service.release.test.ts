@@ -3,8 +3,8 @@ import type { Queue } from '../../../proto/http/queues.ts';
 import { missingPackage, testUnless } from '../../test/rig/test-unless.ts';
 import { registerUser } from '../../test/rig/test-users.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';
-import { withEmptyCluster } from '../../test/rig/with-cluster.ts';
-import { zookeeperPackages } from '../../test/rig/with-zookeeper.ts';
+import { withEmptyCluster } from '../../test/rig/cluster/with-cluster.ts';
+import { zookeeperPackages } from '../../test/rig/cluster/with-zookeeper.ts';
 
 const test = testUnless(missingPackage(...zookeeperPackages));
 

@@ -1,14 +1,14 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
-import type { Call } from '../../test/rig/call-app.ts';
+import type { Call } from '../../test/rig/http/call-app.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';
 import {
   type BrokerEdge,
   type BrokerEdgeOptions,
   password,
   withBrokerEdge,
-} from '../../test/rig/with-broker-edge.ts';
+} from '../../test/rig/http/with-broker-edge.ts';
 
 /** A message of 400 bytes, which counts as 500. */
 const message = { payloadBase64: Buffer.alloc(400).toString('base64') };

@@ -4,7 +4,7 @@ import { ContractProcess } from '../../coordinator/test/contract-process.ts';
 import { withCoordinatorsOf } from '../../coordinator/zookeeper/test/with-coordinators.ts';
 import { type Operator, withOperator } from '../../test/recovery/with-operator.ts';
 import { missingPackage, testUnless } from '../../test/rig/test-unless.ts';
-import { zookeeperPackages } from '../../test/rig/with-zookeeper.ts';
+import { zookeeperPackages } from '../../test/rig/cluster/with-zookeeper.ts';
 
 const test = testUnless(missingPackage(...zookeeperPackages));
 

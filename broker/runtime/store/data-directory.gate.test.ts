@@ -1,7 +1,7 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
-import { missingSmallDisk, protectDisk, withSmallDisk } from '../../test/rig/small-disk.ts';
+import { missingSmallDisk, protectDisk, withSmallDisk } from '../../test/rig/disks/small-disk.ts';
 import { testUnless } from '../../test/rig/test-unless.ts';
 import { prepareDataDirectory } from './data-directory.ts';
 

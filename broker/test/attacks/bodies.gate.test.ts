@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withBrokerEdge } from '../rig/with-broker-edge.ts';
+import { withBrokerEdge } from '../rig/http/with-broker-edge.ts';
 import { costlyBodies, ordinaryBody } from './costly-bodies.ts';
 import { noneAccepted } from './none-accepted.ts';
 

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type BrokerEdge, password, withBrokerEdge } from '../rig/with-broker-edge.ts';
+import { type BrokerEdge, password, withBrokerEdge } from '../rig/http/with-broker-edge.ts';
 import { forgedTokens } from './forged-tokens.ts';
 import { noneAccepted } from './none-accepted.ts';
 

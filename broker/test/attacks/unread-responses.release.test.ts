@@ -10,7 +10,7 @@ import { buildWebSocketFrame, callSocket, opcodes } from '../../../proto/calls/c
 import { numbers } from '../mqtt/mqtt-node.ts';
 import { PacketClient } from '../mqtt/packet-client.ts';
 import { watchLoad } from '../rig/load-watch.ts';
-import { openSocket } from '../rig/open-socket.ts';
+import { openSocket } from '../rig/network/open-socket.ts';
 import { lacksLinux, testUnless } from '../rig/test-unless.ts';
 import { slowly, waitUntil } from '../rig/wait-until.ts';
 import { type NodeProcess, withNodeProcess } from '../rig/with-node-process.ts';

@@ -5,7 +5,11 @@ import type { AddressInfo } from 'node:net';
 import * as assert from 'uvu/assert';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { slowly, waitUntil } from '../rig/wait-until.ts';
-import { type AskPrometheus, prometheusPackages, withPrometheus } from '../rig/with-prometheus.ts';
+import {
+  type AskPrometheus,
+  prometheusPackages,
+  withPrometheus,
+} from '../rig/http/with-prometheus.ts';
 
 const test = testUnless(missingPackage(...prometheusPackages));
 

@@ -1,6 +1,6 @@
 import { isFullMatrix } from '../rig/full-matrix.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
-import { zookeeperPackages } from '../rig/with-zookeeper.ts';
+import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 import { newestRelease, unpackRelease } from './releases.ts';
 import {
   returnOthers,

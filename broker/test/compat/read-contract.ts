@@ -7,7 +7,7 @@ import { variableName } from '../../../tui/commands/serve/env-and-config-file.ts
 import { nodeOptions } from '../../../tui/commands/serve/node-options.ts';
 import { optionName } from '../../../tui/text/option-text.ts';
 import { nodeMetricTable, queueMetricTable } from '../../metrics/metric-table.ts';
-import { withHttpEdge } from '../rig/with-http-edge.ts';
+import { withHttpEdge } from '../rig/http/with-http-edge.ts';
 import { describeRest, type OpenApiDocument } from './describe-rest.ts';
 
 /**

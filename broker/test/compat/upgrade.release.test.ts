@@ -6,7 +6,7 @@ import type { ServedNode } from '../faults/cluster/served-node.ts';
 import { PacketClient } from '../mqtt/packet-client.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { waitUntil } from '../rig/wait-until.ts';
-import { zookeeperPackages } from '../rig/with-zookeeper.ts';
+import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 import { attemptAfterTemporaryNack, useQueue, useTopic } from './forwarded-calls.ts';
 import { type Operator, operateUnderLoad, type ThreeNodes } from './operator.ts';
 import { unpackRelease } from './releases.ts';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { parse } from 'yaml';
 import { commandsOf } from '../readme/document-commands.ts';
-import { freePorts } from '../rig/free-ports.ts';
+import { freePorts } from '../rig/network/free-ports.ts';
 import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { slowly, waitUntil } from '../rig/wait-until.ts';
@@ -15,7 +15,7 @@ import {
   prometheusPackages,
   scrapeMs,
   withPrometheusIn,
-} from '../rig/with-prometheus.ts';
+} from '../rig/http/with-prometheus.ts';
 import { type Loose, Pod, readManifest, readmeCommands, runInShell } from './kubernetes-pod.ts';
 
 const test = testUnless(missingPackage(...prometheusPackages));

@@ -3,7 +3,7 @@
 import { readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
-import { mountDisk, resizeDisk, unmountDisk } from '../rig/small-disk.ts';
+import { mountDisk, resizeDisk, unmountDisk } from '../rig/disks/small-disk.ts';
 import { testUnless } from '../rig/test-unless.ts';
 import { follow, outputOf } from './follow-guide.ts';
 import { ctrlC, runProvision } from './run-provision.ts';

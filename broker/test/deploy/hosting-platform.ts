@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { type AddressInfo, connect, type Socket } from 'node:net';
 import { createServer } from 'node:tls';
 import type { CertificateFiles } from '../../admin/dev-certificates.ts';
-import { freePorts } from '../rig/free-ports.ts';
+import { freePorts } from '../rig/network/free-ports.ts';
 import { slowly, waitUntil } from '../rig/wait-until.ts';
 import { runnerVariables } from '../runner/leftover-processes.ts';
 

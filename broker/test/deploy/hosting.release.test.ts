@@ -11,7 +11,11 @@ import { type Shell, withShell } from '../readme/with-shell.ts';
 import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { waitUntil } from '../rig/wait-until.ts';
-import { type PostgresRig, postgresPackages, withPostgres } from '../rig/with-postgres.ts';
+import {
+  type PostgresRig,
+  postgresPackages,
+  withPostgres,
+} from '../rig/databases/with-postgres.ts';
 import { missingMounts, startInstance, startProxy } from './hosting-platform.ts';
 
 const test = testUnless(missingMounts() ?? missingPackage(...postgresPackages, 'bsdutils'));

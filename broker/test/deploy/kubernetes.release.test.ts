@@ -4,7 +4,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { stopMs } from '../../../tui/commands/up/start-child-node.ts';
 import { parseZooKeeperUrl } from '../../coordinator/zookeeper/parse-zookeeper-url.ts';
-import { freePorts } from '../rig/free-ports.ts';
+import { freePorts } from '../rig/network/free-ports.ts';
 import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import {
   type Loose,

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { installScript } from '../readme/install-program.ts';
-import { zookeeperJars } from '../rig/zookeeper-server.ts';
+import { zookeeperJars } from '../rig/cluster/zookeeper-server.ts';
 
 export interface LaptopFiles {
   /** The operator's clone. Its compiled code is only linked. */

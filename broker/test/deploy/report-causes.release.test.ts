@@ -9,7 +9,7 @@ import { type Chasqui, connect } from '../../../tui/client/client.ts';
 import { ana } from '../mqtt/mqtt-node.ts';
 import { PacketClient } from '../mqtt/packet-client.ts';
 import { installProgram } from '../readme/install-program.ts';
-import { freePorts } from '../rig/free-ports.ts';
+import { freePorts } from '../rig/network/free-ports.ts';
 import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { type NodeProcess, withNodeProcess } from '../rig/with-node-process.ts';

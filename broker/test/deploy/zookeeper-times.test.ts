@@ -3,7 +3,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { parse, parseAllDocuments } from 'yaml';
 import { sessionTimeoutMs } from '../../coordinator/zookeeper/zookeeper-coordinator.ts';
-import { readZooCfg } from '../rig/zoo-cfg.ts';
+import { readZooCfg } from '../rig/cluster/zoo-cfg.ts';
 
 const { tickTime, initLimit, syncLimit } = readZooCfg();
 const tickMs = Number(tickTime);

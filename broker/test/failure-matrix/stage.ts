@@ -8,7 +8,7 @@ import {
   connect,
   type NewServiceToken,
 } from '../../../tui/client/client.ts';
-import { freePorts } from '../rig/free-ports.ts';
+import { freePorts } from '../rig/network/free-ports.ts';
 import { patienceMs } from '../rig/wait-until.ts';
 
 /**

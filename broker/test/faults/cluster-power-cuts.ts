@@ -1,4 +1,4 @@
-import { withCluster } from '../rig/with-cluster.ts';
+import { withCluster } from '../rig/cluster/with-cluster.ts';
 import type { StormReport } from './crash-storm.ts';
 import { stormWithCuts } from './power-cuts.ts';
 

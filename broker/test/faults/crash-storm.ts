@@ -10,7 +10,7 @@ import {
   type TimedSend,
   undisturbed,
 } from '../rig/neighbour.ts';
-import { untilOnSocket } from '../rig/until-on-socket.ts';
+import { untilOnSocket } from '../rig/network/until-on-socket.ts';
 import { longPatienceMs, waitUntil } from '../rig/wait-until.ts';
 import { Random } from '../simulation/random.ts';
 import { miscountsIn } from './cluster/check-counts.ts';

@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { type HostileRequest, requestArbitrary } from '../rig/request-arbitrary.ts';
+import { type HostileRequest, requestArbitrary } from '../rig/samples/request-arbitrary.ts';
 import type { FuzzCounts } from './fuzz-counts.ts';
 
 const atOnce = 16;

@@ -2,7 +2,7 @@
 import { statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { limits } from '../../../proto/limits.ts';
-import { resizeDisk, withSmallDisk } from '../rig/small-disk.ts';
+import { resizeDisk, withSmallDisk } from '../rig/disks/small-disk.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { type NodeProcess, withNodeProcess } from '../rig/with-node-process.ts';
 import type { Incident } from './incident.ts';

@@ -9,7 +9,7 @@ import {
   scrapeMs,
   scrapesUntilFiring,
   withPrometheus,
-} from '../rig/with-prometheus.ts';
+} from '../rig/http/with-prometheus.ts';
 import { expectParagraphs, expectWhy, noProblem } from './incident.ts';
 import { type } from './on-call.ts';
 import type { Scene } from './scene.ts';

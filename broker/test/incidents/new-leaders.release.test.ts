@@ -2,9 +2,9 @@
 // after their end. table.ts explains the table.
 import { test } from 'uvu';
 import { missingPackage } from '../rig/test-unless.ts';
-import { type ClusterRig, withCluster } from '../rig/with-cluster.ts';
+import { type ClusterRig, withCluster } from '../rig/cluster/with-cluster.ts';
 import type { NodeProcess } from '../rig/with-node-process.ts';
-import { zookeeperPackages } from '../rig/with-zookeeper.ts';
+import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 import { burst, lastingFlood, slowKind, twoFloods } from './cures.ts';
 import { checkIncident, expectWhy, type Incident } from './incident.ts';
 import { expectEnded, expectRecorded } from './incident-record.ts';

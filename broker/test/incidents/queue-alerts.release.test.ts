@@ -13,7 +13,7 @@ import {
   hurriedRules,
   prometheusPackages,
   withPrometheus,
-} from '../rig/with-prometheus.ts';
+} from '../rig/http/with-prometheus.ts';
 import { controls, startControls } from './healthy-controls.ts';
 import { onOneNode } from './table.ts';
 import { repeat } from './unhealthy-nodes.ts';

@@ -1,7 +1,12 @@
 // The kinds of store on which a healthy broker is checked.
 import type { NodeSettings } from '../../main.ts';
-import { mariadbPackages, mysqlPackages, withMariadb, withMysql } from '../rig/with-mysql.ts';
-import { postgresPackages, withPostgres } from '../rig/with-postgres.ts';
+import {
+  mariadbPackages,
+  mysqlPackages,
+  withMariadb,
+  withMysql,
+} from '../rig/databases/with-mysql.ts';
+import { postgresPackages, withPostgres } from '../rig/databases/with-postgres.ts';
 
 type Body = (settings: Partial<NodeSettings>) => Promise<void>;
 

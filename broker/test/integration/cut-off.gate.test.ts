@@ -3,11 +3,11 @@ import { connectAsync } from 'mqtt';
 import { queuePaths } from '../../../proto/http/paths.ts';
 import { request } from '../faults/cluster/cluster-client.ts';
 import { cuts } from '../faults/cluster/cuts.ts';
-import { keepRealFailureTimers } from '../rig/failure-timers.ts';
-import { missingNetworkNamespaces } from '../rig/network-namespaces.ts';
+import { keepRealFailureTimers } from '../rig/cluster/failure-timers.ts';
+import { missingNetworkNamespaces } from '../rig/network/network-namespaces.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { patienceMs, waitUntil } from '../rig/wait-until.ts';
-import { zookeeperPackages } from '../rig/with-zookeeper.ts';
+import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 import { chooseTarget, closeCluster, expectStatus } from './cut-cluster.ts';
 
 keepRealFailureTimers();

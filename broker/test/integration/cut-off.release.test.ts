@@ -2,11 +2,11 @@ import * as assert from 'uvu/assert';
 import { now } from '../faults/cluster/cluster-client.ts';
 import { type CutName, cuts } from '../faults/cluster/cuts.ts';
 import { RevokedToken, revokedWithinMs } from '../faults/programs/revoked-token.ts';
-import { keepRealFailureTimers } from '../rig/failure-timers.ts';
-import { missingNetworkNamespaces } from '../rig/network-namespaces.ts';
+import { keepRealFailureTimers } from '../rig/cluster/failure-timers.ts';
+import { missingNetworkNamespaces } from '../rig/network/network-namespaces.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { waitUntil } from '../rig/wait-until.ts';
-import { zookeeperPackages } from '../rig/with-zookeeper.ts';
+import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 import { chooseTarget, closeCluster, expectStatus } from './cut-cluster.ts';
 
 keepRealFailureTimers();

@@ -9,15 +9,15 @@ import {
   type Serve,
   type ServeProcess,
   withServe,
-} from '../rig/database-nodes.ts';
-import { keepSending, patientClient, receiveAll } from '../rig/send-ledger.ts';
+} from '../rig/databases/database-nodes.ts';
+import { keepSending, patientClient, receiveAll } from '../rig/cluster/send-ledger.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { registerUser } from '../rig/test-users.ts';
 import { slowly, waitUntil } from '../rig/wait-until.ts';
-import { type ClusterRig, withEmptyCluster } from '../rig/with-cluster.ts';
-import { withPostgres } from '../rig/with-postgres.ts';
-import { type FaultProxy, withProxy } from '../rig/with-proxy.ts';
-import { zookeeperPackages } from '../rig/with-zookeeper.ts';
+import { type ClusterRig, withEmptyCluster } from '../rig/cluster/with-cluster.ts';
+import { withPostgres } from '../rig/databases/with-postgres.ts';
+import { type FaultProxy, withProxy } from '../rig/network/with-proxy.ts';
+import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 
 const test = testUnless(missingPackage(...databasePackages, ...zookeeperPackages));
 

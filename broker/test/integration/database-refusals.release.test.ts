@@ -7,8 +7,8 @@ import { serveAt } from '../rig/serve-at.ts';
 import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { registerUser } from '../rig/test-users.ts';
-import { hastyMysql, mariadbPackages, withMariadb } from '../rig/with-mysql.ts';
-import { hastyPostgres, postgresPackages, withPostgres } from '../rig/with-postgres.ts';
+import { hastyMysql, mariadbPackages, withMariadb } from '../rig/databases/with-mysql.ts';
+import { hastyPostgres, postgresPackages, withPostgres } from '../rig/databases/with-postgres.ts';
 
 const test = testUnless(missingPackage(...postgresPackages, ...mariadbPackages));
 

@@ -2,17 +2,17 @@
 // primary. Then it promotes the replica, and looks for every message that the node has confirmed.
 import * as assert from 'uvu/assert';
 import { connect } from '../../../tui/client/client.ts';
-import { databasePackages, type ServeProcess, withServe } from '../rig/database-nodes.ts';
+import { databasePackages, type ServeProcess, withServe } from '../rig/databases/database-nodes.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { registerUser } from '../rig/test-users.ts';
 import { slowly, waitUntil } from '../rig/wait-until.ts';
-import { withProxy } from '../rig/with-proxy.ts';
+import { withProxy } from '../rig/network/with-proxy.ts';
 import {
   type Replicated,
   type WaitingCommit,
   withMariadbReplica,
   withPostgresReplica,
-} from '../rig/with-replica.ts';
+} from '../rig/databases/with-replica.ts';
 
 const test = testUnless(missingPackage(...databasePackages));
 

@@ -19,9 +19,9 @@ import {
   mysqlPackages,
   withMariadb,
   withMysql,
-} from '../rig/with-mysql.ts';
+} from '../rig/databases/with-mysql.ts';
 import { testNodeSettings } from '../rig/with-node.ts';
-import { postgresPackages, withPostgres } from '../rig/with-postgres.ts';
+import { postgresPackages, withPostgres } from '../rig/databases/with-postgres.ts';
 
 const tools = ['mariadb-client', 'mysql-client=8.4'];
 const test = testUnless(

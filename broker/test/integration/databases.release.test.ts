@@ -10,8 +10,8 @@ import { type Serving, serveAt } from '../rig/serve-at.ts';
 import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { registerUser } from '../rig/test-users.ts';
-import { mysqlPackages, withMysql } from '../rig/with-mysql.ts';
-import { postgresPackages, withPostgres } from '../rig/with-postgres.ts';
+import { mysqlPackages, withMysql } from '../rig/databases/with-mysql.ts';
+import { postgresPackages, withPostgres } from '../rig/databases/with-postgres.ts';
 
 const test = testUnless(missingPackage(...postgresPackages, ...mysqlPackages));
 

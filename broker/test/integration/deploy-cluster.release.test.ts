@@ -3,7 +3,7 @@ import { commandsOf, outputOf } from '../deploy/follow-guide.ts';
 import { withMachines } from '../deploy/with-machines.ts';
 import { runCommands } from '../readme/run-commands.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
-import { zookeeperPackages } from '../rig/with-zookeeper.ts';
+import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 
 const test = testUnless(missingPackage(...zookeeperPackages));
 

@@ -4,8 +4,8 @@ import * as assert from 'uvu/assert';
 import { queuePaths, statsPaths } from '../../../proto/http/paths.ts';
 import { limits } from '../../../proto/limits.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
-import { QueueRestClient } from '../rig/queue-rest-client.ts';
-import { missingSmallDisk, withSmallDisk } from '../rig/small-disk.ts';
+import { QueueRestClient } from '../rig/http/queue-rest-client.ts';
+import { missingSmallDisk, withSmallDisk } from '../rig/disks/small-disk.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { slowly, waitUntil } from '../rig/wait-until.ts';
 import {
@@ -14,9 +14,9 @@ import {
   mysqlPackages,
   withMariadb,
   withMysql,
-} from '../rig/with-mysql.ts';
+} from '../rig/databases/with-mysql.ts';
 import { type NodeProcess, withNodeProcess } from '../rig/with-node-process.ts';
-import { postgresPackages, withPostgres } from '../rig/with-postgres.ts';
+import { postgresPackages, withPostgres } from '../rig/databases/with-postgres.ts';
 
 const test = testUnless(
   missingPackage(...mariadbPackages, ...mysqlPackages, ...postgresPackages) ??

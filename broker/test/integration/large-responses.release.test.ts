@@ -13,14 +13,14 @@ import { numbers } from '../mqtt/mqtt-node.ts';
 import { PacketClient } from '../mqtt/packet-client.ts';
 import { isFullMatrix } from '../rig/full-matrix.ts';
 import { watchLoad } from '../rig/load-watch.ts';
-import { openSocket } from '../rig/open-socket.ts';
-import { requestWithRetries } from '../rig/request-with-retries.ts';
-import { SharedServer } from '../rig/shared-server.ts';
+import { openSocket } from '../rig/network/open-socket.ts';
+import { requestWithRetries } from '../rig/http/request-with-retries.ts';
+import { SharedServer } from '../rig/databases/shared-server.ts';
 import { lacksLinux, missingPackage, testUnless } from '../rig/test-unless.ts';
 import { slowly, waitUntil } from '../rig/wait-until.ts';
-import { withCluster } from '../rig/with-cluster.ts';
+import { withCluster } from '../rig/cluster/with-cluster.ts';
 import { type NodeProcess, withNodeProcess } from '../rig/with-node-process.ts';
-import { zookeeperPackages } from '../rig/with-zookeeper.ts';
+import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 
 process.env.NODE_OPTIONS = '--max-old-space-size=512';
 

@@ -8,8 +8,8 @@ import { compileLibrary, missingPreload } from '../rig/preloaded-library.ts';
 import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { registerUser } from '../rig/test-users.ts';
-import { type ClusterRig, withEmptyCluster } from '../rig/with-cluster.ts';
-import { zookeeperPackages } from '../rig/with-zookeeper.ts';
+import { type ClusterRig, withEmptyCluster } from '../rig/cluster/with-cluster.ts';
+import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 
 const test = testUnless(missingPreload() ?? missingPackage(...zookeeperPackages));
 

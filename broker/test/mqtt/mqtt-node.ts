@@ -3,7 +3,7 @@ import { test } from 'uvu';
 import type { StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
 import { type NodeSettings, type RunningNode, startNode } from '../../main.ts';
 import type { NodeRouter } from '../../router/node-router.ts';
-import { SharedServer } from '../rig/shared-server.ts';
+import { SharedServer } from '../rig/databases/shared-server.ts';
 import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { adminToken, registerUser } from '../rig/test-users.ts';
 import { testNodeSettings } from '../rig/with-node.ts';

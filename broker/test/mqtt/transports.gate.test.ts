@@ -6,7 +6,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { WebSocket } from 'ws';
 import { makeDevCertificates } from '../../admin/dev-certificates.ts';
-import { SharedServer } from '../rig/shared-server.ts';
+import { SharedServer } from '../rig/databases/shared-server.ts';
 import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { patienceMs, waitUntil } from '../rig/wait-until.ts';
 import { ana, type MqttNode, numbers, withMqttNode } from './mqtt-node.ts';

@@ -5,8 +5,8 @@ import { connect } from '../../../tui/client/client.ts';
 import { rejection } from '../../../tui/client/test/rejection.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { waitUntil } from '../rig/wait-until.ts';
-import { withProxy } from '../rig/with-proxy.ts';
-import { withZooKeeper, zookeeperPackages } from '../rig/with-zookeeper.ts';
+import { withProxy } from '../rig/network/with-proxy.ts';
+import { withZooKeeper, zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 import { type Operator, withOperator } from './with-operator.ts';
 
 const test = testUnless(missingPackage(...zookeeperPackages));

@@ -6,7 +6,7 @@ import { type Chasqui, type ChasquiError, connect } from '../../../tui/client/cl
 import { startNode } from '../../main.ts';
 import { ana, numbers } from '../mqtt/mqtt-node.ts';
 import { PacketClient } from '../mqtt/packet-client.ts';
-import { freePorts } from '../rig/free-ports.ts';
+import { freePorts } from '../rig/network/free-ports.ts';
 import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { registerUser } from '../rig/test-users.ts';
 import { patienceMs, waitUntil } from '../rig/wait-until.ts';

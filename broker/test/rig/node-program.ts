@@ -26,7 +26,7 @@ function loadBroker(): Promise<typeof import('../../main.ts')> {
 }
 
 async function openSlowStore() {
-  const { SlowCommits } = await import('./slow-commits.ts');
+  const { SlowCommits } = await import('./databases/slow-commits.ts');
   return new SlowCommits(settings.store.slice('sqlite:'.length), delayMs);
 }
 

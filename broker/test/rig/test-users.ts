@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { userPaths } from '../../../proto/http/paths.ts';
-import { requestWithRetries } from './request-with-retries.ts';
+import { requestWithRetries } from './http/request-with-retries.ts';
 
 const credentials = { username: 'ana', password: 'correct horse battery' };
 

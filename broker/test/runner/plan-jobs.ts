@@ -20,13 +20,13 @@ function importsRig({ program, tier }: TestFile, name: string): boolean {
   return tier !== 'quick' && importsFile(program, `broker/test/rig/${name}.ts`);
 }
 
-export const runsCluster = (file: TestFile): boolean => importsRig(file, 'with-zookeeper');
+export const runsCluster = (file: TestFile): boolean => importsRig(file, 'cluster/with-zookeeper');
 
 function networkOf(file: TestFile): Job['network'] {
-  if (importsRig(file, 'network-namespaces')) {
+  if (importsRig(file, 'network/network-namespaces')) {
     return 'changes';
   }
-  return importsRig(file, 'with-browser') ? 'steady' : undefined;
+  return importsRig(file, 'http/with-browser') ? 'steady' : undefined;
 }
 
 /**

@@ -8,7 +8,7 @@ import { dirname, extname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { timerFactorVariable } from '../../start/failure-detection-timers.ts';
-import { generousTimerFactor } from '../rig/failure-timers.ts';
+import { generousTimerFactor } from '../rig/cluster/failure-timers.ts';
 import { patienceMs } from '../rig/wait-until.ts';
 import { killProcesses, leftoverProcesses, testRunVariable } from './leftover-processes.ts';
 import { importsOf } from './list-imports.ts';

@@ -1,7 +1,7 @@
 import { linkSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
-import { missingSmallDisk, withSmallDisk } from '../../../broker/test/rig/small-disk.ts';
+import { missingSmallDisk, withSmallDisk } from '../../../broker/test/rig/disks/small-disk.ts';
 import { testUnless } from '../../../broker/test/rig/test-unless.ts';
 import { DraftSet, listSets, type PlannedSet } from './backup-directory.ts';
 import { backupPathIn } from './backup-set.ts';

@@ -1,7 +1,13 @@
 import * as assert from 'uvu/assert';
 import { missingPackage, testUnless } from '../../../broker/test/rig/test-unless.ts';
-import { pgbouncerPackages, withPgbouncer } from '../../../broker/test/rig/with-pgbouncer.ts';
-import { postgresPackages, withPostgres } from '../../../broker/test/rig/with-postgres.ts';
+import {
+  pgbouncerPackages,
+  withPgbouncer,
+} from '../../../broker/test/rig/databases/with-pgbouncer.ts';
+import {
+  postgresPackages,
+  withPostgres,
+} from '../../../broker/test/rig/databases/with-postgres.ts';
 import { sampleBatch, unlimited } from '../../conformance/sample-rows.ts';
 import { openErrorOf, withStore } from '../../test/with-store.ts';
 

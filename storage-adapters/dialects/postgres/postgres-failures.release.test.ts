@@ -1,5 +1,5 @@
 import * as assert from 'uvu/assert';
-import { withPostgres } from '../../../broker/test/rig/with-postgres.ts';
+import { withPostgres } from '../../../broker/test/rig/databases/with-postgres.ts';
 import { sampleBatch, unlimited } from '../../conformance/sample-rows.ts';
 import { registerServerFailures } from '../../test/server-failures.ts';
 import { postgresServer, type TestServer } from '../../test/server-stores.ts';

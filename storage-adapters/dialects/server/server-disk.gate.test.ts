@@ -9,21 +9,21 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
-import { serverUser } from '../../../broker/test/rig/database-process.ts';
-import { missingSmallDisk, withSmallDisk } from '../../../broker/test/rig/small-disk.ts';
+import { serverUser } from '../../../broker/test/rig/databases/database-process.ts';
+import { missingSmallDisk, withSmallDisk } from '../../../broker/test/rig/disks/small-disk.ts';
 import { missingPackage, testUnless } from '../../../broker/test/rig/test-unless.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import {
   type MysqlRig,
   mariadbPackages,
   withMariadb,
-} from '../../../broker/test/rig/with-mysql.ts';
+} from '../../../broker/test/rig/databases/with-mysql.ts';
 import {
   type PostgresRig,
   postgresPackages,
   withPostgres,
-} from '../../../broker/test/rig/with-postgres.ts';
-import { withProxy } from '../../../broker/test/rig/with-proxy.ts';
+} from '../../../broker/test/rig/databases/with-postgres.ts';
+import { withProxy } from '../../../broker/test/rig/network/with-proxy.ts';
 import { emptySlice, sampleBatch } from '../../conformance/sample-rows.ts';
 import { assertCode } from '../../conformance/suite.ts';
 import { openStorage } from '../../open-storage.ts';

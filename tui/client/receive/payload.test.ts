@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { jsonText } from '../../../broker/test/rig/json-text-arbitrary.ts';
+import { jsonText } from '../../../broker/test/rig/samples/json-text-arbitrary.ts';
 import type { Chasqui } from '../chasqui.ts';
 import { rejection } from '../test/rejection.ts';
 import { withClient } from '../test/with-client.ts';

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
-import { freePorts } from '../../../broker/test/rig/free-ports.ts';
+import { freePorts } from '../../../broker/test/rig/network/free-ports.ts';
 import { callSocket } from '../../../proto/calls/call-socket.ts';
 import { type ErrorCode, errorCatalogue } from '../../../proto/error-catalogue.ts';
 import { identityHeader } from '../../../proto/http/broker-identity.ts';

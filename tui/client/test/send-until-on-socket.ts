@@ -1,4 +1,4 @@
-import { untilOnSocket } from '../../../broker/test/rig/until-on-socket.ts';
+import { untilOnSocket } from '../../../broker/test/rig/network/until-on-socket.ts';
 import type { Chasqui } from '../chasqui.ts';
 
 /** Creates the queue `warm-up`, and sends to it until the client uses its socket. */

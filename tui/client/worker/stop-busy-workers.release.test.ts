@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withProxy } from '../../../broker/test/rig/with-proxy.ts';
+import { withProxy } from '../../../broker/test/rig/network/with-proxy.ts';
 import { connect } from '../connect.ts';
 import { createFilledQueues, totals } from '../test/filled-queues.ts';
 import { gate } from '../test/gate.ts';

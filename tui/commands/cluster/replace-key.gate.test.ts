@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { PacketClient } from '../../../broker/test/mqtt/packet-client.ts';
-import { followEvents } from '../../../broker/test/rig/follow-events.ts';
+import { followEvents } from '../../../broker/test/rig/http/follow-events.ts';
 import { adminToken } from '../../../broker/test/rig/test-users.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { ContextStore } from '../../client/contexts/context-store.ts';

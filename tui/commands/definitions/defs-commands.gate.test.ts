@@ -7,7 +7,7 @@ import { Webhook } from 'standardwebhooks';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { PacketClient } from '../../../broker/test/mqtt/packet-client.ts';
-import { SharedServer } from '../../../broker/test/rig/shared-server.ts';
+import { SharedServer } from '../../../broker/test/rig/databases/shared-server.ts';
 import { type CommandRig, password, withCommands } from '../test/with-commands.ts';
 
 const terminal = { terminal: { stdout: true } };

@@ -9,7 +9,7 @@ import { promisify } from 'node:util';
 import * as assert from 'uvu/assert';
 import { numbers } from '../../../broker/test/mqtt/mqtt-node.ts';
 import { PacketClient } from '../../../broker/test/mqtt/packet-client.ts';
-import { freePorts } from '../../../broker/test/rig/free-ports.ts';
+import { freePorts } from '../../../broker/test/rig/network/free-ports.ts';
 import { missingPackage, testUnless } from '../../../broker/test/rig/test-unless.ts';
 import { slowly, waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { type CommandRig, withCommands } from '../test/with-commands.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { RivalServers } from '../../../broker/bench/rivals/rival.ts';
 import { PacketClient } from '../../../broker/test/mqtt/packet-client.ts';
-import { freePorts } from '../../../broker/test/rig/free-ports.ts';
+import { freePorts } from '../../../broker/test/rig/network/free-ports.ts';
 import { missingPackage, testUnless } from '../../../broker/test/rig/test-unless.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { password, withCommands } from '../test/with-commands.ts';

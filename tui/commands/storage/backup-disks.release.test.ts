@@ -2,13 +2,13 @@ import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { backUpStore } from '../../../broker/admin/back-up-store.ts';
-import { databasePackages } from '../../../broker/test/rig/database-nodes.ts';
-import { missingSmallDisk, withSmallDisk } from '../../../broker/test/rig/small-disk.ts';
+import { databasePackages } from '../../../broker/test/rig/databases/database-nodes.ts';
+import { missingSmallDisk, withSmallDisk } from '../../../broker/test/rig/disks/small-disk.ts';
 import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-directory.ts';
 import { missingPackage, testUnless } from '../../../broker/test/rig/test-unless.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
-import { withMariadb } from '../../../broker/test/rig/with-mysql.ts';
-import { withPostgres } from '../../../broker/test/rig/with-postgres.ts';
+import { withMariadb } from '../../../broker/test/rig/databases/with-mysql.ts';
+import { withPostgres } from '../../../broker/test/rig/databases/with-postgres.ts';
 import { lacksDiskSpace } from '../../../proto/limits.ts';
 import { mebibyte } from '../../../storage-adapters/backups/backup-space-guard.ts';
 import { sampleBatch } from '../../../storage-adapters/conformance/sample-rows.ts';

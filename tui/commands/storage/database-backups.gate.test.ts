@@ -1,4 +1,4 @@
-import { databasePackages, databases } from '../../../broker/test/rig/database-nodes.ts';
+import { databasePackages, databases } from '../../../broker/test/rig/databases/database-nodes.ts';
 import { missingPackage, testUnless } from '../../../broker/test/rig/test-unless.ts';
 import { checkRoundTrip, withBackup } from './test/database-backups.ts';
 

@@ -14,7 +14,7 @@ import * as assert from 'uvu/assert';
 import { readStorageId } from '../../../broker/admin/open-stopped-store.ts';
 import { restoreStore } from '../../../broker/admin/restore-store.ts';
 import { newestRelease, unpackRelease } from '../../../broker/test/compat/releases.ts';
-import { withServe } from '../../../broker/test/rig/database-nodes.ts';
+import { withServe } from '../../../broker/test/rig/databases/database-nodes.ts';
 import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-directory.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { tablesOfStore } from '../../../migrations/migrations.ts';

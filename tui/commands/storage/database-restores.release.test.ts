@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
-import { withMysql } from '../../../broker/test/rig/with-mysql.ts';
+import { withMysql } from '../../../broker/test/rig/databases/with-mysql.ts';
 import {
   type BackedUp,
   hasLaterQueue,

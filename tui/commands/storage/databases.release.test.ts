@@ -4,12 +4,16 @@ import { contents, maintenance, makeHistory } from '../../../broker/runtime/test
 import { withRuntime } from '../../../broker/runtime/test/with-runtime.ts';
 import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-directory.ts';
 import { missingPackage, testUnless } from '../../../broker/test/rig/test-unless.ts';
-import { hastyMysql, mariadbPackages, withMariadb } from '../../../broker/test/rig/with-mysql.ts';
+import {
+  hastyMysql,
+  mariadbPackages,
+  withMariadb,
+} from '../../../broker/test/rig/databases/with-mysql.ts';
 import {
   hastyPostgres,
   postgresPackages,
   withPostgres,
-} from '../../../broker/test/rig/with-postgres.ts';
+} from '../../../broker/test/rig/databases/with-postgres.ts';
 import { openStorage } from '../../../storage-adapters/open-storage.ts';
 import { runCommandLine } from '../test/with-commands.ts';
 

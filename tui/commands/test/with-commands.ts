@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { type NodeSettings, startNode } from '../../../broker/main.ts';
-import { freePorts } from '../../../broker/test/rig/free-ports.ts';
+import { freePorts } from '../../../broker/test/rig/network/free-ports.ts';
 import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-directory.ts';
 import { testNodeSettings } from '../../../broker/test/rig/with-node.ts';
 import { runCli } from '../../run-cli.ts';

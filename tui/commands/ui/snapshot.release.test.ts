@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { freePorts } from '../../../broker/test/rig/free-ports.ts';
+import { freePorts } from '../../../broker/test/rig/network/free-ports.ts';
 import { connect } from '../../client/client.ts';
 import { textWidth } from '../../screen/terminal/text-width.ts';
 import { withCommands } from '../test/with-commands.ts';

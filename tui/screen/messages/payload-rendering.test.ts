@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { celeryMessage } from '../../../broker/test/rig/celery-message.ts';
+import { celeryMessage } from '../../../broker/test/rig/samples/celery-message.ts';
 import { payloadSummary } from '../../text/payload-text.ts';
 import { lineText } from '../terminal/styled-line.ts';
 import type { ShownMessage } from './message-model.ts';

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import stringWidth from 'string-width';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { anyCharacter } from '../../../broker/test/rig/any-character.ts';
+import { anyCharacter } from '../../../broker/test/rig/samples/any-character.ts';
 import { fitText, textWidth, truncateText, wrapText, wrapWords } from './text-width.ts';
 
 test('short text is padded on the side that is asked for', () => {

@@ -1,6 +1,6 @@
-import { UnreliableLink } from '../../../test/rig/unreliable-link.ts';
+import { UnreliableLink } from '../../../test/rig/network/unreliable-link.ts';
 import { waitUntil } from '../../../test/rig/wait-until.ts';
-import { withZooKeeper, type ZooKeeperEnsemble } from '../../../test/rig/with-zookeeper.ts';
+import { withZooKeeper, type ZooKeeperEnsemble } from '../../../test/rig/cluster/with-zookeeper.ts';
 import type { Coordinator } from '../../coordinator.ts';
 import { ContractProcess } from '../../test/contract-process.ts';
 import { ZooKeeperCoordinator } from '../zookeeper-coordinator.ts';

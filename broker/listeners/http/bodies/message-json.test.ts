@@ -7,7 +7,7 @@ import type {
   MessageStatus,
   StoredMessage,
 } from '../../../router/messages/message-types.ts';
-import { anyCharacter } from '../../../test/rig/any-character.ts';
+import { anyCharacter } from '../../../test/rig/samples/any-character.ts';
 import { browsePageJson, deliveriesJson, messageStatusJson } from './message-json.ts';
 
 const instant = fc.integer({ min: 0, max: Date.UTC(2100, 0, 1) });

@@ -1,8 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { packedBatchType } from '../../../../proto/calls/packed-batch.ts';
-import type { Call } from '../../../test/rig/call-app.ts';
-import { withBrokerEdge } from '../../../test/rig/with-broker-edge.ts';
+import type { Call } from '../../../test/rig/http/call-app.ts';
+import { withBrokerEdge } from '../../../test/rig/http/with-broker-edge.ts';
 
 const headers = { 'content-type': packedBatchType };
 const pack = (head: object, ...payloads: (string | Buffer)[]) =>

@@ -16,8 +16,8 @@ import {
   userPaths,
 } from '../../../../proto/http/paths.ts';
 import { withPatternInWords } from '../../../../proto/shared/text/pattern-descriptions.ts';
-import { bodyChecker, pointer } from '../../../test/rig/openapi-checker.ts';
-import { withHttpEdge } from '../../../test/rig/with-http-edge.ts';
+import { bodyChecker, pointer } from '../../../test/rig/http/openapi-checker.ts';
+import { withHttpEdge } from '../../../test/rig/http/with-http-edge.ts';
 
 interface Content {
   schema: { examples?: unknown[] };

@@ -3,7 +3,7 @@ import { createServer, request } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import * as assert from 'uvu/assert';
 import { missingPackage, testUnless } from '../../../test/rig/test-unless.ts';
-import { pageShowing } from '../../../test/rig/with-browser.ts';
+import { pageShowing } from '../../../test/rig/http/with-browser.ts';
 import { withNode } from '../../../test/rig/with-node.ts';
 
 const test = testUnless(missingPackage('chromium'));

@@ -8,7 +8,7 @@ import { callSocket } from '../../../../proto/calls/call-socket.ts';
 import { type Chasqui, connect } from '../../../../tui/client/client.ts';
 import { rejection } from '../../../../tui/client/test/rejection.ts';
 import { withNodeAndClient } from '../../../../tui/client/test/with-node.ts';
-import { messageOf, openSocket } from '../../../test/rig/open-socket.ts';
+import { messageOf, openSocket } from '../../../test/rig/network/open-socket.ts';
 import { waitUntil } from '../../../test/rig/wait-until.ts';
 import { type TestNode, withNode } from '../../../test/rig/with-node.ts';
 

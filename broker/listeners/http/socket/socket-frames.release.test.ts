@@ -9,7 +9,7 @@ import { packedBatchType } from '../../../../proto/calls/packed-batch.ts';
 import { CallResponseReader } from '../../../../proto/calls/response-reader.ts';
 import { ReceiveRequest, SendMessages, SettleRequest } from '../../../../proto/http/messages.ts';
 import { type Chasqui, connect } from '../../../../tui/client/client.ts';
-import { type Body, messageOf, openSocket } from '../../../test/rig/open-socket.ts';
+import { type Body, messageOf, openSocket } from '../../../test/rig/network/open-socket.ts';
 import { waitUntil } from '../../../test/rig/wait-until.ts';
 import { type TestNode, withNode } from '../../../test/rig/with-node.ts';
 

@@ -6,7 +6,7 @@ import { GroupConsumer } from '../../../router/groups/group-consumer.ts';
 import type { GroupCalls } from '../../../router/groups/group-types.ts';
 import type { Delivery } from '../../../router/messages/message-types.ts';
 import { NodeMemory } from '../../../runtime/node-memory.ts';
-import { alice } from '../../../test/rig/with-http-edge.ts';
+import { alice } from '../../../test/rig/http/with-http-edge.ts';
 import { EventStream } from './event-stream.ts';
 import { InFlightEvents } from './in-flight-events.ts';
 

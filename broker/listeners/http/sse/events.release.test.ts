@@ -3,11 +3,15 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../../proto/limits.ts';
 import { changeLeaderOnce } from '../../../router/test/change-leader-once.ts';
-import type { Call } from '../../../test/rig/call-app.ts';
-import { type Follower, followEvents } from '../../../test/rig/follow-events.ts';
+import type { Call } from '../../../test/rig/http/call-app.ts';
+import { type Follower, followEvents } from '../../../test/rig/http/follow-events.ts';
 import { refusalOf } from '../../../test/rig/refusal-of.ts';
 import { waitUntil } from '../../../test/rig/wait-until.ts';
-import { type BrokerEdge, password, withBrokerEdge } from '../../../test/rig/with-broker-edge.ts';
+import {
+  type BrokerEdge,
+  password,
+  withBrokerEdge,
+} from '../../../test/rig/http/with-broker-edge.ts';
 
 interface FollowOptions {
   readonly query?: string;

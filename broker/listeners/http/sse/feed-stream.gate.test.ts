@@ -1,10 +1,10 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../../proto/limits.ts';
-import type { Call } from '../../../test/rig/call-app.ts';
-import { type Follower, followEvents } from '../../../test/rig/follow-events.ts';
+import type { Call } from '../../../test/rig/http/call-app.ts';
+import { type Follower, followEvents } from '../../../test/rig/http/follow-events.ts';
 import { waitUntil } from '../../../test/rig/wait-until.ts';
-import { type BrokerEdge, withBrokerEdge } from '../../../test/rig/with-broker-edge.ts';
+import { type BrokerEdge, withBrokerEdge } from '../../../test/rig/http/with-broker-edge.ts';
 
 interface Rig extends BrokerEdge {
   /** The owner of the private queue `q`. */

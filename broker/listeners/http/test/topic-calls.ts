@@ -1,10 +1,10 @@
 import * as assert from 'uvu/assert';
-import type { Call } from '../../../test/rig/call-app.ts';
+import type { Call } from '../../../test/rig/http/call-app.ts';
 import {
   type BrokerEdge,
   type BrokerEdgeOptions,
   withBrokerEdge,
-} from '../../../test/rig/with-broker-edge.ts';
+} from '../../../test/rig/http/with-broker-edge.ts';
 
 export interface Message {
   readonly id: string;

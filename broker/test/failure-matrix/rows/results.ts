@@ -1,6 +1,6 @@
 import * as assert from 'uvu/assert';
 import type { Chasqui, QueueClient } from '../../../../tui/client/client.ts';
-import { UnreliableLink } from '../../rig/unreliable-link.ts';
+import { UnreliableLink } from '../../rig/network/unreliable-link.ts';
 import { waitUntil } from '../../rig/wait-until.ts';
 import type { Cell } from '../cell.ts';
 import { idsOf, type Payload } from '../clients.ts';

@@ -1,6 +1,6 @@
 // The ways in which one broken link or machine cuts a node off. The fault runs and the failover
 // benchmark use them.
-import { type NetworkNamespaces, outside } from '../../rig/network-namespaces.ts';
+import { type NetworkNamespaces, outside } from '../../rig/network/network-namespaces.ts';
 import type { FaultCluster } from './fault-cluster.ts';
 import type { ServedNode } from './served-node.ts';
 

@@ -1,6 +1,6 @@
 import { cpSync, readdirSync, readFileSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { resizeDisk } from '../../rig/small-disk.ts';
+import { resizeDisk } from '../../rig/disks/small-disk.ts';
 import type { Random } from '../../simulation/random.ts';
 import { diskSize } from './fault-cluster.ts';
 import type { ServedNode } from './served-node.ts';

@@ -1,8 +1,8 @@
 import { tablesOfStore } from '../../../../migrations/migrations.ts';
-import type { DatabaseProcess } from '../../rig/database-process.ts';
-import { SharedServer } from '../../rig/shared-server.ts';
-import { withMariadb } from '../../rig/with-mysql.ts';
-import { withPostgres } from '../../rig/with-postgres.ts';
+import type { DatabaseProcess } from '../../rig/databases/database-process.ts';
+import { SharedServer } from '../../rig/databases/shared-server.ts';
+import { withMariadb } from '../../rig/databases/with-mysql.ts';
+import { withPostgres } from '../../rig/databases/with-postgres.ts';
 
 /** A PostgreSQL or MariaDB database that holds one node's data. */
 export interface NodeDatabase {

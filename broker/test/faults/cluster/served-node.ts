@@ -4,7 +4,7 @@ import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Release } from '../../compat/releases.ts';
-import type { SlowDisk } from '../../rig/slow-disk.ts';
+import type { SlowDisk } from '../../rig/disks/slow-disk.ts';
 import type { WrongClock } from '../../rig/wrong-clock.ts';
 import type { NodeDatabase } from './node-databases.ts';
 

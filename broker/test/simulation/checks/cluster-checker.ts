@@ -2,7 +2,7 @@ import type { VersionedRecord } from '../../../core/cluster/replica/partition-re
 import type { PartitionLog } from '../../../core/log/partition-log.ts';
 import type { StateMachine } from '../../../core/log/state-machine.ts';
 import type { NodeRuntime } from '../../../runtime/node-runtime.ts';
-import { FlapDetector } from '../../rig/flap-detector.ts';
+import { FlapDetector } from '../../rig/cluster/flap-detector.ts';
 import type { SimulatedDisk } from '../simulated-disk.ts';
 import type { AnomalyClass } from './anomaly.ts';
 import { type CommittedHistory, describeRow } from './committed-history.ts';

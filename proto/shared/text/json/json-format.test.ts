@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { jsonText } from '../../../../broker/test/rig/json-text-arbitrary.ts';
+import { jsonText } from '../../../../broker/test/rig/samples/json-text-arbitrary.ts';
 import { compactJson, parseWithBigints, prettyJson } from './json-format.ts';
 
 const order = '{"id":1,"lines":[{"sku":"a","tags":[]},{"sku":"b"}],"ship":{"to":{"city":"Cusco"}}}';

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { jsonText } from '../../../../broker/test/rig/json-text-arbitrary.ts';
+import { jsonText } from '../../../../broker/test/rig/samples/json-text-arbitrary.ts';
 import { runAllSteps } from '../../stepwise-work.ts';
 import { isJsonInSteps, stepBytes } from './json-reader.ts';
 

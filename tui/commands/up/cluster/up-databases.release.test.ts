@@ -7,9 +7,12 @@ import {
   mysqlPackages,
   withMariadb,
   withMysql,
-} from '../../../../broker/test/rig/with-mysql.ts';
-import { postgresPackages, withPostgres } from '../../../../broker/test/rig/with-postgres.ts';
-import { zookeeperPackages } from '../../../../broker/test/rig/with-zookeeper.ts';
+} from '../../../../broker/test/rig/databases/with-mysql.ts';
+import {
+  postgresPackages,
+  withPostgres,
+} from '../../../../broker/test/rig/databases/with-postgres.ts';
+import { zookeeperPackages } from '../../../../broker/test/rig/cluster/with-zookeeper.ts';
 import { type Spawned, spawnChasqui } from '../../test/spawn-chasqui.ts';
 import { type UpRig, withLocalCluster } from './test/with-local-cluster.ts';
 

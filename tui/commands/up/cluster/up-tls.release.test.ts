@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { missingPackage, testUnless } from '../../../../broker/test/rig/test-unless.ts';
 import { slowly, waitUntil } from '../../../../broker/test/rig/wait-until.ts';
-import { zookeeperPackages } from '../../../../broker/test/rig/with-zookeeper.ts';
+import { zookeeperPackages } from '../../../../broker/test/rig/cluster/with-zookeeper.ts';
 import { spawnShell } from '../../test/spawn-chasqui.ts';
 import { isReady } from '../local-node.ts';
 import { withLocalCluster } from './test/with-local-cluster.ts';

@@ -2,8 +2,8 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { CatalogState } from '../core/catalog/catalog-state.ts';
 import { admin, ana, withMqttNode } from '../test/mqtt/mqtt-node.ts';
-import { waitUntil } from '../test/rig/wait-until.ts';
 import { withBrokerEdge } from '../test/rig/http/with-broker-edge.ts';
+import { waitUntil } from '../test/rig/wait-until.ts';
 import { freeAfterMs } from './remove-user.ts';
 
 const password = 'a new long password';

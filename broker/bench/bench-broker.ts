@@ -11,8 +11,8 @@ import {
   withNodeSettings,
 } from '../../tui/commands/serve/v8-and-malloc-settings.ts';
 import type { NodeSettings } from '../main.ts';
-import { waitUntil } from '../test/rig/wait-until.ts';
 import { withZooKeeper, type ZooKeeperEnsemble } from '../test/rig/cluster/with-zookeeper.ts';
+import { waitUntil } from '../test/rig/wait-until.ts';
 import type { NodeRequest } from './bench-node.ts';
 import type { Scale } from './harness/benchmark.ts';
 import { createQueues } from './harness/create-queues.ts';

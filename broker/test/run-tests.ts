@@ -1,10 +1,10 @@
 import { availableParallelism } from 'node:os';
 import { installMissingPackages } from './install-system-packages.ts';
+import { shareZooKeeper, zookeeperPackages } from './rig/cluster/with-zookeeper.ts';
 import { isFullMatrix } from './rig/full-matrix.ts';
 import { withTemporaryDirectory } from './rig/temporary-directory.ts';
 import { missingPackage } from './rig/test-unless.ts';
 import { patienceMs } from './rig/wait-until.ts';
-import { shareZooKeeper, zookeeperPackages } from './rig/cluster/with-zookeeper.ts';
 import { readDurations, saveDurations } from './runner/durations.ts';
 import { isSelfContained } from './runner/group-neighbours.ts';
 import { listTestFiles, type TestFile, tiers } from './runner/list-test-files.ts';

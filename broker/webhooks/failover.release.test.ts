@@ -2,11 +2,11 @@ import * as assert from 'uvu/assert';
 import { onTwoNodes } from '../test/failure-matrix/brokers.ts';
 import { urlOf } from '../test/failure-matrix/stage.ts';
 import { keepRealFailureTimers } from '../test/rig/cluster/failure-timers.ts';
+import { withCluster } from '../test/rig/cluster/with-cluster.ts';
+import { zookeeperPackages } from '../test/rig/cluster/with-zookeeper.ts';
 import { missingPackage, testUnless } from '../test/rig/test-unless.ts';
 import { adminToken } from '../test/rig/test-users.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
-import { withCluster } from '../test/rig/cluster/with-cluster.ts';
-import { zookeeperPackages } from '../test/rig/cluster/with-zookeeper.ts';
 import { secret, withTarget } from './test/with-target.ts';
 
 keepRealFailureTimers();

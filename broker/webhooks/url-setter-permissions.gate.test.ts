@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type CommandRig, withCommands } from '../../tui/commands/test/with-commands.ts';
-import { waitUntil } from '../test/rig/wait-until.ts';
 import { withBrokerEdge } from '../test/rig/http/with-broker-edge.ts';
+import { waitUntil } from '../test/rig/wait-until.ts';
 import { secret, type Target, withTarget } from './test/with-target.ts';
 
 const terminal = { terminal: { stdout: true } };

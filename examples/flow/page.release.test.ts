@@ -1,9 +1,9 @@
 // Uses the page of the example application of flows in Chromium.
 import * as assert from 'uvu/assert';
+import { type Tab, withBrowser } from '../../broker/test/rig/http/with-browser.ts';
 import { freePorts } from '../../broker/test/rig/network/free-ports.ts';
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
-import { type Tab, withBrowser } from '../../broker/test/rig/http/with-browser.ts';
 import { withNodeProcess } from '../../broker/test/rig/with-node-process.ts';
 import { type Chasqui, connect } from '../../tui/client/client.ts';
 import { FlowApplication } from '../test/flow-application.ts';

@@ -2,9 +2,9 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import * as assert from 'uvu/assert';
+import { withProxy } from '../../broker/test/rig/network/with-proxy.ts';
 import { withTemporaryDirectory } from '../../broker/test/rig/temporary-directory.ts';
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
-import { withProxy } from '../../broker/test/rig/network/with-proxy.ts';
 import { withFailureRig } from '../test/failure-rig.ts';
 
 const test = testUnless(missingPackage('golang-go'));

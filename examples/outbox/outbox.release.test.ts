@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs';
 import * as assert from 'uvu/assert';
-import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
-import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import {
   hastyPostgres,
   type PostgresRig,
   postgresPackages,
   withPostgres,
 } from '../../broker/test/rig/databases/with-postgres.ts';
+import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
+import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { example, type FailureRig, withFailureRig } from '../test/failure-rig.ts';
 
 const test = testUnless(missingPackage(...postgresPackages));

@@ -1,8 +1,8 @@
 import { hostname } from 'node:os';
 import * as assert from 'uvu/assert';
+import { withProxy } from '../../broker/test/rig/network/with-proxy.ts';
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
-import { withProxy } from '../../broker/test/rig/network/with-proxy.ts';
 import { type Command, type FailureRig, withFailureRig } from '../test/failure-rig.ts';
 import { leaseMs, onQueue, runWorkerFailures } from '../test/worker-failures.ts';
 

@@ -1,6 +1,6 @@
 import * as assert from 'uvu/assert';
-import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { withProxy } from '../../broker/test/rig/network/with-proxy.ts';
+import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { sampleBatch, unlimited } from '../conformance/sample-rows.ts';
 import type { RegisterTest } from '../conformance/suite.ts';
 import { allTables } from '../dialects/server/server-schema.ts';

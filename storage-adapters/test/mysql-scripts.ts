@@ -1,7 +1,7 @@
 import { crc32 } from 'node:zlib';
 import * as assert from 'uvu/assert';
-import { withInjectedErrors } from '../../broker/test/rig/with-injected-errors.ts';
 import { type FaultProxy, withProxy } from '../../broker/test/rig/network/with-proxy.ts';
+import { withInjectedErrors } from '../../broker/test/rig/with-injected-errors.ts';
 import { encodeEntries } from '../../proto/log/encode-entries.ts';
 import type { IEntry } from '../../proto/log/log-messages.ts';
 import { catalogPartition } from '../../proto/log/partition-hash.ts';

@@ -1,9 +1,9 @@
 import * as assert from 'uvu/assert';
-import { withProxy } from '../../broker/test/rig/network/with-proxy.ts';
 import {
   refusals,
   withSingleStatements,
 } from '../../broker/test/rig/databases/with-single-statements.ts';
+import { withProxy } from '../../broker/test/rig/network/with-proxy.ts';
 import { sampleRows, unlimited } from '../conformance/sample-rows.ts';
 import { assertCode, type RegisterTest } from '../conformance/suite.ts';
 import type { StorageAdapter } from '../storage-adapter.ts';

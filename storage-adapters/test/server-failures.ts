@@ -1,6 +1,6 @@
 import * as assert from 'uvu/assert';
-import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { withProxy } from '../../broker/test/rig/network/with-proxy.ts';
+import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { catalogPartition } from '../../proto/log/partition-hash.ts';
 import { plainRows, sampleBatch, sampleRows, unlimited } from '../conformance/sample-rows.ts';
 import { assertCode, type RegisterTest } from '../conformance/suite.ts';

@@ -2,11 +2,6 @@ import { test as uvuTest } from 'uvu';
 import type { DatabaseProcess } from '../../broker/test/rig/databases/database-process.ts';
 import { SharedServer } from '../../broker/test/rig/databases/shared-server.ts';
 import {
-  missingPackage,
-  type SkippableTest,
-  testUnless,
-} from '../../broker/test/rig/test-unless.ts';
-import {
   hastyMysql,
   type MysqlRig,
   mariadbPackages,
@@ -20,6 +15,11 @@ import {
   postgresPackages,
   withPostgres,
 } from '../../broker/test/rig/databases/with-postgres.ts';
+import {
+  missingPackage,
+  type SkippableTest,
+  testUnless,
+} from '../../broker/test/rig/test-unless.ts';
 import { tablesOfStore } from '../../migrations/migrations.ts';
 import type { StoreData, StoreKind } from '../conformance/suite.ts';
 import { openStorage } from '../open-storage.ts';

@@ -1,6 +1,6 @@
 import * as assert from 'uvu/assert';
-import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { type FaultProxy, withProxy } from '../../broker/test/rig/network/with-proxy.ts';
+import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import type { StorageOptions } from '../dialects/dialect.ts';
 import { openStorage } from '../open-storage.ts';
 import type { StorageAdapter } from '../storage-adapter.ts';

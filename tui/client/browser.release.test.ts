@@ -4,11 +4,11 @@ import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import * as assert from 'uvu/assert';
+import { type Tab, withBrowser } from '../../broker/test/rig/http/with-browser.ts';
+import { nginx, withReverseProxy } from '../../broker/test/rig/network/with-reverse-proxy.ts';
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
-import { type Tab, withBrowser } from '../../broker/test/rig/http/with-browser.ts';
 import { type NodeProcess, withNodeProcess } from '../../broker/test/rig/with-node-process.ts';
-import { nginx, withReverseProxy } from '../../broker/test/rig/network/with-reverse-proxy.ts';
 import { type Chasqui, connect } from './client.ts';
 
 const test = testUnless(missingPackage('chromium', 'nginx'));

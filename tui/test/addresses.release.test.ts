@@ -1,7 +1,7 @@
 import * as assert from 'uvu/assert';
+import { zookeeperPackages } from '../../broker/test/rig/cluster/with-zookeeper.ts';
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
-import { zookeeperPackages } from '../../broker/test/rig/cluster/with-zookeeper.ts';
 import { type Chasqui, connect } from '../client/client.ts';
 import { withCluster } from './with-cluster.ts';
 import { quit, wide, withUpCommand } from './with-up-command.ts';

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
-import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
 import { zookeeperPackages } from '../../broker/test/rig/cluster/with-zookeeper.ts';
+import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
 import { type TmuxTerminal, withTmuxTerminal } from '../../docs/tools/pictures/tmux-terminal.ts';
 import { type TestCluster, withCluster } from './with-cluster.ts';
 import { main, narrow, wide } from './with-up-command.ts';

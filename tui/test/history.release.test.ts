@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
+import { zookeeperPackages } from '../../broker/test/rig/cluster/with-zookeeper.ts';
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
-import { zookeeperPackages } from '../../broker/test/rig/cluster/with-zookeeper.ts';
 import { type TmuxTerminal, withTmuxTerminal } from '../../docs/tools/pictures/tmux-terminal.ts';
 import type { Chasqui, History } from '../client/client.ts';
 import { spawnChasqui } from '../commands/test/spawn-chasqui.ts';

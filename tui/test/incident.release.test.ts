@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import * as assert from 'uvu/assert';
+import { zookeeperPackages } from '../../broker/test/rig/cluster/with-zookeeper.ts';
 import { processIsAlive } from '../../broker/test/rig/process-is-alive.ts';
 import { withTemporaryDirectory } from '../../broker/test/rig/temporary-directory.ts';
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
 import { longPatienceMs, waitUntil } from '../../broker/test/rig/wait-until.ts';
-import { zookeeperPackages } from '../../broker/test/rig/cluster/with-zookeeper.ts';
 import { withTmuxTerminal } from '../../docs/tools/pictures/tmux-terminal.ts';
 import { connect } from '../client/client.ts';
 import type { ClusterFile } from '../commands/up/cluster/cluster-file.ts';

@@ -3,15 +3,15 @@
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import * as assert from 'uvu/assert';
-import { freePorts } from '../../broker/test/rig/network/free-ports.ts';
-import { withTemporaryDirectory } from '../../broker/test/rig/temporary-directory.ts';
-import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
-import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import {
   type MysqlRig,
   mariadbPackages,
   withMariadb,
 } from '../../broker/test/rig/databases/with-mysql.ts';
+import { freePorts } from '../../broker/test/rig/network/free-ports.ts';
+import { withTemporaryDirectory } from '../../broker/test/rig/temporary-directory.ts';
+import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
+import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { withTmuxTerminal } from '../../docs/tools/pictures/tmux-terminal.ts';
 import {
   createTopics,

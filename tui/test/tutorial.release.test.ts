@@ -8,11 +8,11 @@ import { readdirSync, readFileSync, readlinkSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { readShellBlocks, type ShellCommand } from '../../broker/test/readme/read-shell-blocks.ts';
+import { zookeeperPackages } from '../../broker/test/rig/cluster/with-zookeeper.ts';
 import { withTemporaryDirectory } from '../../broker/test/rig/temporary-directory.ts';
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
 import { longPatienceMs, slowly, waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { withRepositoryCopy } from '../../broker/test/rig/with-repository-copy.ts';
-import { zookeeperPackages } from '../../broker/test/rig/cluster/with-zookeeper.ts';
 import { drawSvg } from '../../docs/tools/pictures/draw-svg.ts';
 import { readCells } from '../../docs/tools/pictures/terminal-cells.ts';
 import { type TmuxTerminal, withTmuxTerminal } from '../../docs/tools/pictures/tmux-terminal.ts';

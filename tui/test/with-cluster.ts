@@ -1,9 +1,9 @@
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { withZooKeeper } from '../../broker/test/rig/cluster/with-zookeeper.ts';
 import { withTemporaryDirectory } from '../../broker/test/rig/temporary-directory.ts';
 import { adminToken } from '../../broker/test/rig/test-users.ts';
 import { slowly, waitUntil } from '../../broker/test/rig/wait-until.ts';
-import { withZooKeeper } from '../../broker/test/rig/cluster/with-zookeeper.ts';
 import { type Chasqui, connect } from '../client/client.ts';
 import { type Spawned, spawnChasqui } from '../commands/test/spawn-chasqui.ts';
 

@@ -4,8 +4,8 @@ import { znodePaths } from '../../coordinator/zookeeper/znode-paths.ts';
 import { ZooKeeperSession } from '../../coordinator/zookeeper/zookeeper-session.ts';
 import { now } from '../../test/faults/cluster/cluster-client.ts';
 import { clusterPath, clusterSecret } from '../../test/faults/cluster/fault-cluster.ts';
-import { waitUntil } from '../../test/rig/wait-until.ts';
 import type { ZooKeeperServer } from '../../test/rig/cluster/zookeeper-server.ts';
+import { waitUntil } from '../../test/rig/wait-until.ts';
 
 const everyMs = 200;
 const paths = znodePaths(clusterPath);

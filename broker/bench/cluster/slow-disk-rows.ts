@@ -1,8 +1,8 @@
 // The rows of the failover benchmark in which one node's disk becomes slow.
 import { join } from 'node:path';
+import type { ZooKeeperEnsemble } from '../../test/rig/cluster/with-zookeeper.ts';
 import { missingSlowDisks, SlowDisk } from '../../test/rig/disks/slow-disk.ts';
 import { withTemporaryDirectory } from '../../test/rig/temporary-directory.ts';
-import type { ZooKeeperEnsemble } from '../../test/rig/cluster/with-zookeeper.ts';
 import { type BenchBroker, inSync, queue, startCluster } from '../bench-broker.ts';
 import type { Finding, Scale } from '../harness/benchmark.ts';
 import { median } from '../harness/measure.ts';

@@ -1,12 +1,12 @@
 // BullMQ, on each of its two stores.
 import { createPostgresBackend, Queue, Worker } from 'bullmq';
 import { SharedServer } from '../../test/rig/databases/shared-server.ts';
-import { waitUntil } from '../../test/rig/wait-until.ts';
 import {
   type PostgresRig,
   postgresProgram,
   withPostgres,
 } from '../../test/rig/databases/with-postgres.ts';
+import { waitUntil } from '../../test/rig/wait-until.ts';
 import { queue } from '../bench-broker.ts';
 import type { Calls, Rival, RivalServers, Send, WorkerPlan } from './rival.ts';
 import { host, startRedis } from './rivals.ts';

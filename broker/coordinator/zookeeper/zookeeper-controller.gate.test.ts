@@ -1,7 +1,7 @@
 import * as assert from 'uvu/assert';
 import { controllerSettings } from '../../core/cluster/controller/controller-view.ts';
-import { missingPackage, testUnless } from '../../test/rig/test-unless.ts';
 import { zookeeperPackages } from '../../test/rig/cluster/with-zookeeper.ts';
+import { missingPackage, testUnless } from '../../test/rig/test-unless.ts';
 import { ControllerDriver } from '../controller-driver.ts';
 import type { ClusterRecord } from '../coordinator.ts';
 import { ContractProcess } from '../test/contract-process.ts';

@@ -1,6 +1,6 @@
 import * as assert from 'uvu/assert';
-import { missingPackage, testUnless } from '../../test/rig/test-unless.ts';
 import { sharedZooKeeper, zookeeperPackages } from '../../test/rig/cluster/with-zookeeper.ts';
+import { missingPackage, testUnless } from '../../test/rig/test-unless.ts';
 import { sampleCluster, sampleRecord } from '../test/contract-process.ts';
 import { contractTestCount, testCoordinatorContract } from '../test/coordinator-contract.ts';
 import { readType, requestsOf } from './test/frames.ts';

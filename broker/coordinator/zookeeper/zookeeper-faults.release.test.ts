@@ -1,8 +1,8 @@
 import * as assert from 'uvu/assert';
 import { supportedFeatureLevel } from '../../../proto/log/feature-level.ts';
+import { zookeeperPackages } from '../../test/rig/cluster/with-zookeeper.ts';
 import { missingPackage, testUnless } from '../../test/rig/test-unless.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';
-import { zookeeperPackages } from '../../test/rig/cluster/with-zookeeper.ts';
 import type { ContractProcess } from '../test/contract-process.ts';
 import { sampleCluster, sampleRecord } from '../test/contract-process.ts';
 import { multiType, readType, requestsOf } from './test/frames.ts';

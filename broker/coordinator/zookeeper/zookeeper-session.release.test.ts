@@ -1,7 +1,7 @@
 import * as assert from 'uvu/assert';
+import { zookeeperPackages } from '../../test/rig/cluster/with-zookeeper.ts';
 import { missingPackage, testUnless } from '../../test/rig/test-unless.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';
-import { zookeeperPackages } from '../../test/rig/cluster/with-zookeeper.ts';
 import {
   requestsOf,
   setWatchesType,

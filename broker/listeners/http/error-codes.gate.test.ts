@@ -6,9 +6,9 @@ import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-a
 import { StorageError } from '../../../storage-adapters/storage-adapter.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { AppResponse, Call } from '../../test/rig/http/call-app.ts';
-import { waitUntil } from '../../test/rig/wait-until.ts';
 import { type BrokerEdge, password, withBrokerEdge } from '../../test/rig/http/with-broker-edge.ts';
 import { withHttpEdge } from '../../test/rig/http/with-http-edge.ts';
+import { waitUntil } from '../../test/rig/wait-until.ts';
 
 interface World {
   readonly edge: BrokerEdge;

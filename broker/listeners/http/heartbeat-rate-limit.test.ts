@@ -7,9 +7,9 @@ import { BrokerError } from '../../core/broker-error.ts';
 import { leasesOf } from '../../router/groups/group-consumer.ts';
 import type { GroupCalls } from '../../router/groups/group-types.ts';
 import type { SettleResult } from '../../router/messages/message-types.ts';
-import { openSocket } from '../../test/rig/network/open-socket.ts';
 import { SharedServer } from '../../test/rig/databases/shared-server.ts';
 import { withHttpEdge } from '../../test/rig/http/with-http-edge.ts';
+import { openSocket } from '../../test/rig/network/open-socket.ts';
 
 const rateLimit = 3;
 

@@ -2,9 +2,9 @@ import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { GroupCalls } from '../../router/groups/group-types.ts';
-import { type HostileRequest, requestArbitrary } from '../../test/rig/samples/request-arbitrary.ts';
 import { withBrokerEdge } from '../../test/rig/http/with-broker-edge.ts';
 import { type EdgeScript, withHttpEdge } from '../../test/rig/http/with-http-edge.ts';
+import { type HostileRequest, requestArbitrary } from '../../test/rig/samples/request-arbitrary.ts';
 
 const runs = { numRuns: 1000 };
 

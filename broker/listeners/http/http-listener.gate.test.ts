@@ -5,14 +5,14 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { withClock } from '../../../tui/client/test/with-clock.ts';
 import type { Delivery, SettleRequest } from '../../router/messages/message-types.ts';
-import { noopMetrics } from '../../test/rig/noop-metrics.ts';
-import { waitUntil } from '../../test/rig/wait-until.ts';
 import {
   accessToken,
   alice,
   type RouterScript,
   scriptedRouter,
 } from '../../test/rig/http/with-http-edge.ts';
+import { noopMetrics } from '../../test/rig/noop-metrics.ts';
+import { waitUntil } from '../../test/rig/wait-until.ts';
 import { ListenError, type ListenerContext, type OpenListener } from '../listener.ts';
 import { buildApp } from './app.ts';
 import { httpListener } from './http-listener.ts';

@@ -1,8 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Call } from '../../test/rig/http/call-app.ts';
-import { waitUntil } from '../../test/rig/wait-until.ts';
 import { type BrokerEdge, withBrokerEdge } from '../../test/rig/http/with-broker-edge.ts';
+import { waitUntil } from '../../test/rig/wait-until.ts';
 
 interface Message {
   id: string;

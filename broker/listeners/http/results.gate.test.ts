@@ -2,12 +2,12 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
 import { type Call, callerOf } from '../../test/rig/http/call-app.ts';
-import { waitUntil } from '../../test/rig/wait-until.ts';
 import {
   type BrokerEdge,
   type BrokerEdgeOptions,
   withBrokerEdge,
 } from '../../test/rig/http/with-broker-edge.ts';
+import { waitUntil } from '../../test/rig/wait-until.ts';
 
 const jobs = '/v1/queues/jobs';
 

@@ -4,10 +4,10 @@ import { request } from 'node:http';
 import * as assert from 'uvu/assert';
 import { connect } from '../../../tui/client/client.ts';
 import { rejection } from '../../../tui/client/test/rejection.ts';
+import { haproxy, nginx, withReverseProxy } from '../../test/rig/network/with-reverse-proxy.ts';
 import { missingPackage, testUnless } from '../../test/rig/test-unless.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';
 import { withNode } from '../../test/rig/with-node.ts';
-import { haproxy, nginx, withReverseProxy } from '../../test/rig/network/with-reverse-proxy.ts';
 
 const test = testUnless(missingPackage('nginx', 'haproxy'));
 

@@ -4,8 +4,8 @@ import { limits } from '../../../proto/limits.ts';
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
 import { TestClock, withRuntime } from '../../runtime/test/with-runtime.ts';
 import type { Call } from '../../test/rig/http/call-app.ts';
-import { waitUntil } from '../../test/rig/wait-until.ts';
 import { type BrokerEdge, withBrokerEdge } from '../../test/rig/http/with-broker-edge.ts';
+import { waitUntil } from '../../test/rig/wait-until.ts';
 
 const path = '/v1/schedules/poll';
 const poll = { name: 'poll', queue: 'jobs', everyMs: 10_000, message: { payload: 1 } };

@@ -6,9 +6,9 @@ import { connect, type TLSSocket } from 'node:tls';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { makeDevCertificates } from '../../admin/dev-certificates.ts';
+import { alice, scriptedRouter } from '../../test/rig/http/with-http-edge.ts';
 import { noopMetrics } from '../../test/rig/noop-metrics.ts';
 import { withTemporaryDirectory } from '../../test/rig/temporary-directory.ts';
-import { alice, scriptedRouter } from '../../test/rig/http/with-http-edge.ts';
 import { ListenError, type ListenerContext, type TlsFiles } from '../listener.ts';
 import { httpsListener } from './http-listener.ts';
 

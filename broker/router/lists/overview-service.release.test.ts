@@ -1,10 +1,10 @@
 import * as assert from 'uvu/assert';
 import type { Queue } from '../../../proto/http/queues.ts';
+import { withEmptyCluster } from '../../test/rig/cluster/with-cluster.ts';
+import { zookeeperPackages } from '../../test/rig/cluster/with-zookeeper.ts';
 import { missingPackage, testUnless } from '../../test/rig/test-unless.ts';
 import { registerUser } from '../../test/rig/test-users.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';
-import { withEmptyCluster } from '../../test/rig/cluster/with-cluster.ts';
-import { zookeeperPackages } from '../../test/rig/cluster/with-zookeeper.ts';
 
 const test = testUnless(missingPackage(...zookeeperPackages));
 

@@ -2,8 +2,8 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { freeAfterMs } from '../../auth/remove-user.ts';
 import { CatalogState } from '../../core/catalog/catalog-state.ts';
-import { waitUntil } from '../../test/rig/wait-until.ts';
 import { type BrokerEdge, withBrokerEdge } from '../../test/rig/http/with-broker-edge.ts';
+import { waitUntil } from '../../test/rig/wait-until.ts';
 import { isSentBy } from './sender-checks.ts';
 
 type Caller = Awaited<ReturnType<BrokerEdge['as']>>;

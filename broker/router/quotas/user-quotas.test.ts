@@ -2,13 +2,13 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
 import type { Call } from '../../test/rig/http/call-app.ts';
-import { waitUntil } from '../../test/rig/wait-until.ts';
 import {
   type BrokerEdge,
   type BrokerEdgeOptions,
   password,
   withBrokerEdge,
 } from '../../test/rig/http/with-broker-edge.ts';
+import { waitUntil } from '../../test/rig/wait-until.ts';
 
 /** A message of 400 bytes, which counts as 500. */
 const message = { payloadBase64: Buffer.alloc(400).toString('base64') };

@@ -3,8 +3,8 @@ import { limits } from '../../../proto/limits.ts';
 import { ContractProcess } from '../../coordinator/test/contract-process.ts';
 import { withCoordinatorsOf } from '../../coordinator/zookeeper/test/with-coordinators.ts';
 import { type Operator, withOperator } from '../../test/recovery/with-operator.ts';
-import { missingPackage, testUnless } from '../../test/rig/test-unless.ts';
 import { zookeeperPackages } from '../../test/rig/cluster/with-zookeeper.ts';
+import { missingPackage, testUnless } from '../../test/rig/test-unless.ts';
 
 const test = testUnless(missingPackage(...zookeeperPackages));
 

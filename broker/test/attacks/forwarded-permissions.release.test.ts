@@ -1,9 +1,9 @@
 import * as assert from 'uvu/assert';
+import { withCluster } from '../rig/cluster/with-cluster.ts';
+import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { adminToken } from '../rig/test-users.ts';
 import { waitUntil } from '../rig/wait-until.ts';
-import { withCluster } from '../rig/cluster/with-cluster.ts';
-import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 import { noneAccepted } from './none-accepted.ts';
 import { type Ask, makeCallers, makeThings, permissionCases } from './permission-matrix.ts';
 

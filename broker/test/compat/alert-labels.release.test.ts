@@ -3,13 +3,13 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import * as assert from 'uvu/assert';
-import { missingPackage, testUnless } from '../rig/test-unless.ts';
-import { slowly, waitUntil } from '../rig/wait-until.ts';
 import {
   type AskPrometheus,
   prometheusPackages,
   withPrometheus,
 } from '../rig/http/with-prometheus.ts';
+import { missingPackage, testUnless } from '../rig/test-unless.ts';
+import { slowly, waitUntil } from '../rig/wait-until.ts';
 
 const test = testUnless(missingPackage(...prometheusPackages));
 

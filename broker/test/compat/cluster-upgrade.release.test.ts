@@ -1,6 +1,6 @@
+import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 import { isFullMatrix } from '../rig/full-matrix.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
-import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 import { newestRelease, unpackRelease } from './releases.ts';
 import {
   returnOthers,

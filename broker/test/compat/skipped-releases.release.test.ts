@@ -1,5 +1,5 @@
-import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
+import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { releases, unpackRelease } from './releases.ts';
 import { runUnderLoad, upgrade } from './upgrade-steps.ts';
 

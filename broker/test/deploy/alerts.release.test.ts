@@ -5,10 +5,6 @@ import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { parse } from 'yaml';
 import { commandsOf } from '../readme/document-commands.ts';
-import { freePorts } from '../rig/network/free-ports.ts';
-import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
-import { missingPackage, testUnless } from '../rig/test-unless.ts';
-import { slowly, waitUntil } from '../rig/wait-until.ts';
 import {
   type AskPrometheus,
   hurriedRules,
@@ -16,6 +12,10 @@ import {
   scrapeMs,
   withPrometheusIn,
 } from '../rig/http/with-prometheus.ts';
+import { freePorts } from '../rig/network/free-ports.ts';
+import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
+import { missingPackage, testUnless } from '../rig/test-unless.ts';
+import { slowly, waitUntil } from '../rig/wait-until.ts';
 import { type Loose, Pod, readManifest, readmeCommands, runInShell } from './kubernetes-pod.ts';
 
 const test = testUnless(missingPackage(...prometheusPackages));

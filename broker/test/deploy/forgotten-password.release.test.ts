@@ -5,11 +5,11 @@ import { commandsOf } from '../readme/document-commands.ts';
 import { installProgram } from '../readme/install-program.ts';
 import { runCommands } from '../readme/run-commands.ts';
 import { withShell } from '../readme/with-shell.ts';
+import { withCoordinator, zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 import { freePorts } from '../rig/network/free-ports.ts';
 import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { withNodeProcess } from '../rig/with-node-process.ts';
-import { withCoordinator, zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 import {
   type Loose,
   objectIn,

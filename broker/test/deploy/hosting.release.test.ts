@@ -8,14 +8,14 @@ import { commandsOf } from '../readme/document-commands.ts';
 import { installProgram } from '../readme/install-program.ts';
 import { runCommands } from '../readme/run-commands.ts';
 import { type Shell, withShell } from '../readme/with-shell.ts';
-import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
-import { missingPackage, testUnless } from '../rig/test-unless.ts';
-import { waitUntil } from '../rig/wait-until.ts';
 import {
   type PostgresRig,
   postgresPackages,
   withPostgres,
 } from '../rig/databases/with-postgres.ts';
+import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
+import { missingPackage, testUnless } from '../rig/test-unless.ts';
+import { waitUntil } from '../rig/wait-until.ts';
 import { missingMounts, startInstance, startProxy } from './hosting-platform.ts';
 
 const test = testUnless(missingMounts() ?? missingPackage(...postgresPackages, 'bsdutils'));

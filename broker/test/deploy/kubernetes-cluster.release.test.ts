@@ -1,8 +1,8 @@
 import * as assert from 'uvu/assert';
+import { withCoordinator, zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 import { freePorts } from '../rig/network/free-ports.ts';
 import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
-import { withCoordinator, zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 import { Pod, readManifest, readmeCommands, runInShell } from './kubernetes-pod.ts';
 
 const test = testUnless(missingPackage(...zookeeperPackages));

@@ -10,9 +10,9 @@ import {
 import { dirname, join } from 'node:path';
 import { installProgram } from '../readme/install-program.ts';
 import { type Shell, withShell } from '../readme/with-shell.ts';
-import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { guideSettings } from '../rig/cluster/zoo-cfg.ts';
 import { ZooKeeperServer } from '../rig/cluster/zookeeper-server.ts';
+import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { endMachines, installStandIns } from './machine-stand-ins.ts';
 import { withSubnet } from './with-subnet.ts';
 

@@ -7,11 +7,11 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { serverImages } from '../install-system-packages.ts';
 import { type Shell, withShell } from '../readme/with-shell.ts';
+import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 import { missingNetworkNamespaces } from '../rig/network/network-namespaces.ts';
 import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { missingPackage } from '../rig/test-unless.ts';
 import { slowly, waitUntil } from '../rig/wait-until.ts';
-import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 import { CloudNetwork, firstAddressOf } from './cloud-network.ts';
 import { type ArchiveKind, createLaptopFiles, type LaptopFiles } from './laptop-files.ts';
 

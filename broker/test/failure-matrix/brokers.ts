@@ -1,7 +1,7 @@
 // The two brokers on which columns run: a single node, and the smallest cluster.
 import { type Operator, withOperator } from '../recovery/with-operator.ts';
-import { adminToken, registerUser } from '../rig/test-users.ts';
 import { UnreliableLink } from '../rig/network/unreliable-link.ts';
+import { adminToken, registerUser } from '../rig/test-users.ts';
 import { slowly, waitUntil } from '../rig/wait-until.ts';
 import { type NodeProcess, withNodeProcess } from '../rig/with-node-process.ts';
 import type { RunningRows } from './running-rows.ts';

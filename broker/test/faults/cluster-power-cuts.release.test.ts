@@ -1,7 +1,7 @@
 import * as assert from 'uvu/assert';
 import { missingPowerCuts } from '../power/synced-disk.ts';
-import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
+import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { cutPowerOfAll } from './cluster-power-cuts.ts';
 import { killSettings } from './kill-nine.ts';
 

@@ -1,7 +1,7 @@
 import { randomInt } from 'node:crypto';
 import { missingPowerCuts } from '../power/synced-disk.ts';
-import { missingPackage } from '../rig/test-unless.ts';
 import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
+import { missingPackage } from '../rig/test-unless.ts';
 import { cutPowerOfAll } from './cluster-power-cuts.ts';
 import { complaintsOf, describeNeighbour, type StormReport } from './crash-storm.ts';
 import { cutPowerAgainAndAgain } from './power-cuts.ts';

@@ -3,13 +3,13 @@ import { statfsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import * as assert from 'uvu/assert';
 import { connect, type ReceivedMessage } from '../../../tui/client/client.ts';
-import { slowly, waitUntil } from '../rig/wait-until.ts';
 import {
   type AskPrometheus,
   scrapeMs,
   scrapesUntilFiring,
   withPrometheus,
 } from '../rig/http/with-prometheus.ts';
+import { slowly, waitUntil } from '../rig/wait-until.ts';
 import { expectParagraphs, expectWhy, noProblem } from './incident.ts';
 import { type } from './on-call.ts';
 import type { Scene } from './scene.ts';

@@ -2,10 +2,10 @@
 import { test } from 'uvu';
 import { FaultCluster, missingRoot } from '../faults/cluster/fault-cluster.ts';
 import { keepRealFailureTimers } from '../rig/cluster/failure-timers.ts';
+import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
+import { prometheusPackages } from '../rig/http/with-prometheus.ts';
 import { missingPackage } from '../rig/test-unless.ts';
 import { registerUser } from '../rig/test-users.ts';
-import { prometheusPackages } from '../rig/http/with-prometheus.ts';
-import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 import { fullDisks, onSmallDisk } from './full-disks.ts';
 import { checkHealthyBroker } from './healthy-broker.ts';
 import { checkIncident, type Incident } from './incident.ts';

@@ -1,10 +1,10 @@
 // The incidents whose leader forgets all that it had in memory: once while they last, and once
 // after their end. table.ts explains the table.
 import { test } from 'uvu';
-import { missingPackage } from '../rig/test-unless.ts';
 import { type ClusterRig, withCluster } from '../rig/cluster/with-cluster.ts';
-import type { NodeProcess } from '../rig/with-node-process.ts';
 import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
+import { missingPackage } from '../rig/test-unless.ts';
+import type { NodeProcess } from '../rig/with-node-process.ts';
 import { burst, lastingFlood, slowKind, twoFloods } from './cures.ts';
 import { checkIncident, expectWhy, type Incident } from './incident.ts';
 import { expectEnded, expectRecorded } from './incident-record.ts';

@@ -6,14 +6,14 @@ import * as assert from 'uvu/assert';
 import { NodeMetrics } from '../../metrics/node-metrics.ts';
 import { queueStats } from '../../runtime/stats/queue-stats.ts';
 import { withRuntime } from '../../runtime/test/with-runtime.ts';
-import { missingPackage, testUnless } from '../rig/test-unless.ts';
-import { slowly, waitUntil } from '../rig/wait-until.ts';
 import {
   type AskPrometheus,
   hurriedRules,
   prometheusPackages,
   withPrometheus,
 } from '../rig/http/with-prometheus.ts';
+import { missingPackage, testUnless } from '../rig/test-unless.ts';
+import { slowly, waitUntil } from '../rig/wait-until.ts';
 import { controls, startControls } from './healthy-controls.ts';
 import { onOneNode } from './table.ts';
 import { repeat } from './unhealthy-nodes.ts';

@@ -2,8 +2,8 @@
 import { setTimeout as lastFor } from 'node:timers/promises';
 import { between, cutLinks } from '../faults/cluster/cuts.ts';
 import type { FaultCluster } from '../faults/cluster/fault-cluster.ts';
-import type { FakeClock } from '../rig/fake-clock.ts';
 import type { SlowDisk } from '../rig/disks/slow-disk.ts';
+import type { FakeClock } from '../rig/fake-clock.ts';
 import { longPatienceMs, slowly, waitUntil } from '../rig/wait-until.ts';
 import type { Scene } from './scene.ts';
 

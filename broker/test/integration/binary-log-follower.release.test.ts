@@ -3,11 +3,8 @@ import { statfsSync } from 'node:fs';
 import * as assert from 'uvu/assert';
 import { type } from '../incidents/on-call.ts';
 import { type Scene, withScene } from '../incidents/scene.ts';
-import { missingSmallDisk, withSmallDisk } from '../rig/disks/small-disk.ts';
-import { missingPackage, testUnless } from '../rig/test-unless.ts';
-import { adminToken, registerUser } from '../rig/test-users.ts';
-import { slowly, waitUntil } from '../rig/wait-until.ts';
 import { withEmptyCluster } from '../rig/cluster/with-cluster.ts';
+import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 import {
   type MysqlRig,
   mariadbPackages,
@@ -15,7 +12,10 @@ import {
   withMariadb,
   withMysql,
 } from '../rig/databases/with-mysql.ts';
-import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
+import { missingSmallDisk, withSmallDisk } from '../rig/disks/small-disk.ts';
+import { missingPackage, testUnless } from '../rig/test-unless.ts';
+import { adminToken, registerUser } from '../rig/test-users.ts';
+import { slowly, waitUntil } from '../rig/wait-until.ts';
 
 const test = testUnless(
   missingPackage(...zookeeperPackages, ...mysqlPackages, ...mariadbPackages) ??

@@ -2,12 +2,12 @@ import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { runCommandLine } from '../../../tui/commands/test/with-commands.ts';
 import type { ClusterSettings } from '../../start/cluster-settings.ts';
+import { withEmptyCluster } from '../rig/cluster/with-cluster.ts';
+import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { registerUser } from '../rig/test-users.ts';
 import { waitUntil } from '../rig/wait-until.ts';
-import { withEmptyCluster } from '../rig/cluster/with-cluster.ts';
-import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 
 const test = testUnless(missingPackage(...zookeeperPackages));
 

@@ -1,14 +1,14 @@
 import { rmSync } from 'node:fs';
 import * as assert from 'uvu/assert';
-import { missingPackage, testUnless } from '../rig/test-unless.ts';
-import { registerUser } from '../rig/test-users.ts';
-import { waitUntil } from '../rig/wait-until.ts';
 import { type ClusterRig, withCluster, withEmptyCluster } from '../rig/cluster/with-cluster.ts';
 import {
   withZooKeeper,
   type ZooKeeperEnsemble,
   zookeeperPackages,
 } from '../rig/cluster/with-zookeeper.ts';
+import { missingPackage, testUnless } from '../rig/test-unless.ts';
+import { registerUser } from '../rig/test-users.ts';
+import { waitUntil } from '../rig/wait-until.ts';
 
 const test = testUnless(missingPackage(...zookeeperPackages));
 

@@ -4,10 +4,10 @@ import { queuePaths } from '../../../proto/http/paths.ts';
 import { request } from '../faults/cluster/cluster-client.ts';
 import { cuts } from '../faults/cluster/cuts.ts';
 import { keepRealFailureTimers } from '../rig/cluster/failure-timers.ts';
+import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 import { missingNetworkNamespaces } from '../rig/network/network-namespaces.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { patienceMs, waitUntil } from '../rig/wait-until.ts';
-import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 import { chooseTarget, closeCluster, expectStatus } from './cut-cluster.ts';
 
 keepRealFailureTimers();

@@ -3,10 +3,10 @@ import { now } from '../faults/cluster/cluster-client.ts';
 import { type CutName, cuts } from '../faults/cluster/cuts.ts';
 import { RevokedToken, revokedWithinMs } from '../faults/programs/revoked-token.ts';
 import { keepRealFailureTimers } from '../rig/cluster/failure-timers.ts';
+import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 import { missingNetworkNamespaces } from '../rig/network/network-namespaces.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { waitUntil } from '../rig/wait-until.ts';
-import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 import { chooseTarget, closeCluster, expectStatus } from './cut-cluster.ts';
 
 keepRealFailureTimers();

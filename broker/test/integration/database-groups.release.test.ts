@@ -1,11 +1,8 @@
 // Each test sends to a node whose store is in a group of three database servers, behind a balancer.
 // It disturbs the group, and then compares the queue with the ledger of confirmed messages.
 import * as assert from 'uvu/assert';
-import { type ServeProcess, withServe } from '../rig/databases/database-nodes.ts';
 import { keepSending, patientClient, receiveAll } from '../rig/cluster/send-ledger.ts';
-import { missingPackage, testUnless } from '../rig/test-unless.ts';
-import { registerUser } from '../rig/test-users.ts';
-import { slowly, waitUntil } from '../rig/wait-until.ts';
+import { type ServeProcess, withServe } from '../rig/databases/database-nodes.ts';
 import {
   type DatabaseGroup,
   groupPackages,
@@ -14,6 +11,9 @@ import {
 } from '../rig/databases/with-database-group.ts';
 import type { MysqlRig } from '../rig/databases/with-mysql.ts';
 import { type FaultProxy, withProxy } from '../rig/network/with-proxy.ts';
+import { missingPackage, testUnless } from '../rig/test-unless.ts';
+import { registerUser } from '../rig/test-users.ts';
+import { slowly, waitUntil } from '../rig/wait-until.ts';
 
 const test = testUnless(missingPackage(...groupPackages));
 

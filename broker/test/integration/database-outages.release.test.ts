@@ -1,6 +1,9 @@
 import { basename } from 'node:path';
 import * as assert from 'uvu/assert';
 import type { Chasqui } from '../../../tui/client/client.ts';
+import { keepSending, patientClient, receiveAll } from '../rig/cluster/send-ledger.ts';
+import { type ClusterRig, withEmptyCluster } from '../rig/cluster/with-cluster.ts';
+import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 import {
   type DatabaseRig,
   databasePackages,
@@ -10,14 +13,11 @@ import {
   type ServeProcess,
   withServe,
 } from '../rig/databases/database-nodes.ts';
-import { keepSending, patientClient, receiveAll } from '../rig/cluster/send-ledger.ts';
+import { withPostgres } from '../rig/databases/with-postgres.ts';
+import { type FaultProxy, withProxy } from '../rig/network/with-proxy.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { registerUser } from '../rig/test-users.ts';
 import { slowly, waitUntil } from '../rig/wait-until.ts';
-import { type ClusterRig, withEmptyCluster } from '../rig/cluster/with-cluster.ts';
-import { withPostgres } from '../rig/databases/with-postgres.ts';
-import { type FaultProxy, withProxy } from '../rig/network/with-proxy.ts';
-import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 
 const test = testUnless(missingPackage(...databasePackages, ...zookeeperPackages));
 

@@ -3,12 +3,12 @@ import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { connect } from '../../../tui/client/client.ts';
 import { spawnChasqui } from '../../../tui/commands/test/spawn-chasqui.ts';
+import { hastyMysql, mariadbPackages, withMariadb } from '../rig/databases/with-mysql.ts';
+import { hastyPostgres, postgresPackages, withPostgres } from '../rig/databases/with-postgres.ts';
 import { serveAt } from '../rig/serve-at.ts';
 import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { registerUser } from '../rig/test-users.ts';
-import { hastyMysql, mariadbPackages, withMariadb } from '../rig/databases/with-mysql.ts';
-import { hastyPostgres, postgresPackages, withPostgres } from '../rig/databases/with-postgres.ts';
 
 const test = testUnless(missingPackage(...postgresPackages, ...mariadbPackages));
 

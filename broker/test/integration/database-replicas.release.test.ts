@@ -3,16 +3,16 @@
 import * as assert from 'uvu/assert';
 import { connect } from '../../../tui/client/client.ts';
 import { databasePackages, type ServeProcess, withServe } from '../rig/databases/database-nodes.ts';
-import { missingPackage, testUnless } from '../rig/test-unless.ts';
-import { registerUser } from '../rig/test-users.ts';
-import { slowly, waitUntil } from '../rig/wait-until.ts';
-import { withProxy } from '../rig/network/with-proxy.ts';
 import {
   type Replicated,
   type WaitingCommit,
   withMariadbReplica,
   withPostgresReplica,
 } from '../rig/databases/with-replica.ts';
+import { withProxy } from '../rig/network/with-proxy.ts';
+import { missingPackage, testUnless } from '../rig/test-unless.ts';
+import { registerUser } from '../rig/test-users.ts';
+import { slowly, waitUntil } from '../rig/wait-until.ts';
 
 const test = testUnless(missingPackage(...databasePackages));
 

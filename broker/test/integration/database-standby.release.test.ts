@@ -12,11 +12,11 @@ import {
   type ServeProcess,
   withServe,
 } from '../rig/databases/database-nodes.ts';
+import { type FaultProxy, withProxy } from '../rig/network/with-proxy.ts';
 import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { registerUser } from '../rig/test-users.ts';
 import { slowly, waitUntil } from '../rig/wait-until.ts';
-import { type FaultProxy, withProxy } from '../rig/network/with-proxy.ts';
 
 const test = testUnless(missingPackage(...databasePackages));
 

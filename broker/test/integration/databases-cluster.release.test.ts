@@ -2,12 +2,12 @@ import { randomBytes } from 'node:crypto';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
 import { connect } from '../../../tui/client/client.ts';
-import { missingPackage, testUnless } from '../rig/test-unless.ts';
-import { registerUser } from '../rig/test-users.ts';
 import { type ClusterRig, withEmptyCluster } from '../rig/cluster/with-cluster.ts';
+import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 import { mariadbPackages, withMariadb } from '../rig/databases/with-mysql.ts';
 import { postgresPackages, withPostgres } from '../rig/databases/with-postgres.ts';
-import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
+import { missingPackage, testUnless } from '../rig/test-unless.ts';
+import { registerUser } from '../rig/test-users.ts';
 
 const test = testUnless(
   missingPackage(...postgresPackages, ...mariadbPackages, ...zookeeperPackages),

@@ -10,9 +10,6 @@ import { installProgram } from '../readme/install-program.ts';
 import { readShellBlocks } from '../readme/read-shell-blocks.ts';
 import { runCommands } from '../readme/run-commands.ts';
 import { withShell } from '../readme/with-shell.ts';
-import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
-import { missingPackage, testUnless } from '../rig/test-unless.ts';
-import { registerUser } from '../rig/test-users.ts';
 import {
   type MysqlRig,
   mariadbPackages,
@@ -20,8 +17,11 @@ import {
   withMariadb,
   withMysql,
 } from '../rig/databases/with-mysql.ts';
-import { testNodeSettings } from '../rig/with-node.ts';
 import { postgresPackages, withPostgres } from '../rig/databases/with-postgres.ts';
+import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
+import { missingPackage, testUnless } from '../rig/test-unless.ts';
+import { registerUser } from '../rig/test-users.ts';
+import { testNodeSettings } from '../rig/with-node.ts';
 
 const tools = ['mariadb-client', 'mysql-client=8.4'];
 const test = testUnless(

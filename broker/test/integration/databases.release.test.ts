@@ -6,12 +6,12 @@ import { commandsOf } from '../readme/document-commands.ts';
 import { installProgram } from '../readme/install-program.ts';
 import { runCommands } from '../readme/run-commands.ts';
 import { withShell } from '../readme/with-shell.ts';
+import { mysqlPackages, withMysql } from '../rig/databases/with-mysql.ts';
+import { postgresPackages, withPostgres } from '../rig/databases/with-postgres.ts';
 import { type Serving, serveAt } from '../rig/serve-at.ts';
 import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { registerUser } from '../rig/test-users.ts';
-import { mysqlPackages, withMysql } from '../rig/databases/with-mysql.ts';
-import { postgresPackages, withPostgres } from '../rig/databases/with-postgres.ts';
 
 const test = testUnless(missingPackage(...postgresPackages, ...mysqlPackages));
 

@@ -2,8 +2,8 @@ import * as assert from 'uvu/assert';
 import { commandsOf, outputOf } from '../deploy/follow-guide.ts';
 import { withMachines } from '../deploy/with-machines.ts';
 import { runCommands } from '../readme/run-commands.ts';
-import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
+import { missingPackage, testUnless } from '../rig/test-unless.ts';
 
 const test = testUnless(missingPackage(...zookeeperPackages));
 

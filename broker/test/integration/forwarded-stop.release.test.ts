@@ -1,10 +1,10 @@
 import * as assert from 'uvu/assert';
 import { connect } from '../../../tui/client/client.ts';
+import { withCluster } from '../rig/cluster/with-cluster.ts';
+import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
+import { withProxy } from '../rig/network/with-proxy.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { waitUntil } from '../rig/wait-until.ts';
-import { withCluster } from '../rig/cluster/with-cluster.ts';
-import { withProxy } from '../rig/network/with-proxy.ts';
-import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 
 const test = testUnless(missingPackage(...zookeeperPackages));
 

@@ -4,10 +4,6 @@ import * as assert from 'uvu/assert';
 import { queuePaths, statsPaths } from '../../../proto/http/paths.ts';
 import { limits } from '../../../proto/limits.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
-import { QueueRestClient } from '../rig/http/queue-rest-client.ts';
-import { missingSmallDisk, withSmallDisk } from '../rig/disks/small-disk.ts';
-import { missingPackage, testUnless } from '../rig/test-unless.ts';
-import { slowly, waitUntil } from '../rig/wait-until.ts';
 import {
   type MysqlRig,
   mariadbPackages,
@@ -15,8 +11,12 @@ import {
   withMariadb,
   withMysql,
 } from '../rig/databases/with-mysql.ts';
-import { type NodeProcess, withNodeProcess } from '../rig/with-node-process.ts';
 import { postgresPackages, withPostgres } from '../rig/databases/with-postgres.ts';
+import { missingSmallDisk, withSmallDisk } from '../rig/disks/small-disk.ts';
+import { QueueRestClient } from '../rig/http/queue-rest-client.ts';
+import { missingPackage, testUnless } from '../rig/test-unless.ts';
+import { slowly, waitUntil } from '../rig/wait-until.ts';
+import { type NodeProcess, withNodeProcess } from '../rig/with-node-process.ts';
 
 const test = testUnless(
   missingPackage(...mariadbPackages, ...mysqlPackages, ...postgresPackages) ??

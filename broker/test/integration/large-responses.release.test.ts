@@ -11,16 +11,16 @@ import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
 import { numbers } from '../mqtt/mqtt-node.ts';
 import { PacketClient } from '../mqtt/packet-client.ts';
+import { withCluster } from '../rig/cluster/with-cluster.ts';
+import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
+import { SharedServer } from '../rig/databases/shared-server.ts';
 import { isFullMatrix } from '../rig/full-matrix.ts';
+import { requestWithRetries } from '../rig/http/request-with-retries.ts';
 import { watchLoad } from '../rig/load-watch.ts';
 import { openSocket } from '../rig/network/open-socket.ts';
-import { requestWithRetries } from '../rig/http/request-with-retries.ts';
-import { SharedServer } from '../rig/databases/shared-server.ts';
 import { lacksLinux, missingPackage, testUnless } from '../rig/test-unless.ts';
 import { slowly, waitUntil } from '../rig/wait-until.ts';
-import { withCluster } from '../rig/cluster/with-cluster.ts';
 import { type NodeProcess, withNodeProcess } from '../rig/with-node-process.ts';
-import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 
 process.env.NODE_OPTIONS = '--max-old-space-size=512';
 

@@ -2,13 +2,13 @@
 import { readFileSync } from 'node:fs';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
-import { watchLoad } from '../rig/load-watch.ts';
+import { withCluster } from '../rig/cluster/with-cluster.ts';
+import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 import { requestWithRetries } from '../rig/http/request-with-retries.ts';
+import { watchLoad } from '../rig/load-watch.ts';
 import { lacksLinux, missingPackage, testUnless } from '../rig/test-unless.ts';
 import { slowly, waitUntil } from '../rig/wait-until.ts';
-import { withCluster } from '../rig/cluster/with-cluster.ts';
 import { type NodeProcess, withNodeProcess } from '../rig/with-node-process.ts';
-import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 
 process.env.NODE_OPTIONS = '--max-old-space-size=256';
 

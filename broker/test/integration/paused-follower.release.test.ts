@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { type Printed, type } from '../incidents/on-call.ts';
 import { type Scene, withScene } from '../incidents/scene.ts';
+import { type ClusterRig, withEmptyCluster } from '../rig/cluster/with-cluster.ts';
+import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 import { missingSmallDisk, withSmallDisk } from '../rig/disks/small-disk.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { adminToken, registerUser } from '../rig/test-users.ts';
 import { slowly, waitUntil } from '../rig/wait-until.ts';
-import { type ClusterRig, withEmptyCluster } from '../rig/cluster/with-cluster.ts';
-import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 
 const test = testUnless(missingPackage(...zookeeperPackages) ?? (await missingSmallDisk()));
 

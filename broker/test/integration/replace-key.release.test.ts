@@ -1,12 +1,12 @@
 import * as assert from 'uvu/assert';
 import { type ClusterEvents, connect, type KeyReplacement } from '../../../tui/client/client.ts';
+import { withCluster } from '../rig/cluster/with-cluster.ts';
+import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 import { followEvents } from '../rig/http/follow-events.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { adminToken } from '../rig/test-users.ts';
 import { waitUntil } from '../rig/wait-until.ts';
-import { withCluster } from '../rig/cluster/with-cluster.ts';
 import { type NodeProcess, withNodeProcess } from '../rig/with-node-process.ts';
-import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 
 const test = testUnless(missingPackage(...zookeeperPackages));
 

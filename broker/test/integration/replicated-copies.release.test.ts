@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { connect } from '../../../tui/client/client.ts';
+import { type ClusterRig, withEmptyCluster } from '../rig/cluster/with-cluster.ts';
+import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 import { compileLibrary, missingPreload } from '../rig/preloaded-library.ts';
 import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { registerUser } from '../rig/test-users.ts';
-import { type ClusterRig, withEmptyCluster } from '../rig/cluster/with-cluster.ts';
-import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 
 const test = testUnless(missingPreload() ?? missingPackage(...zookeeperPackages));
 

@@ -1,11 +1,11 @@
 import * as assert from 'uvu/assert';
 import { connect } from '../../../tui/client/connect.ts';
-import { missingPackage, testUnless } from '../rig/test-unless.ts';
-import { adminToken } from '../rig/test-users.ts';
-import { untilOnSocket } from '../rig/network/until-on-socket.ts';
-import { waitUntil } from '../rig/wait-until.ts';
 import { type ClusterRig, withCluster } from '../rig/cluster/with-cluster.ts';
 import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
+import { untilOnSocket } from '../rig/network/until-on-socket.ts';
+import { missingPackage, testUnless } from '../rig/test-unless.ts';
+import { adminToken } from '../rig/test-users.ts';
+import { waitUntil } from '../rig/wait-until.ts';
 
 const test = testUnless(missingPackage(...zookeeperPackages));
 

@@ -1,11 +1,11 @@
 import * as assert from 'uvu/assert';
 import { keepRealFailureTimers } from '../rig/cluster/failure-timers.ts';
+import { withEmptyCluster } from '../rig/cluster/with-cluster.ts';
+import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 import { missingSlowDisks } from '../rig/disks/slow-disk.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { registerUser } from '../rig/test-users.ts';
 import { slowly, waitUntil } from '../rig/wait-until.ts';
-import { withEmptyCluster } from '../rig/cluster/with-cluster.ts';
-import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 
 keepRealFailureTimers();
 

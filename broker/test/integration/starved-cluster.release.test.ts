@@ -1,10 +1,10 @@
 import * as assert from 'uvu/assert';
 import { throttle } from '../../bench/overload/throttle.ts';
 import { keepRealFailureTimers } from '../rig/cluster/failure-timers.ts';
-import { missingPackage, testUnless } from '../rig/test-unless.ts';
-import { slowly, waitUntil } from '../rig/wait-until.ts';
 import { withCluster } from '../rig/cluster/with-cluster.ts';
 import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
+import { missingPackage, testUnless } from '../rig/test-unless.ts';
+import { slowly, waitUntil } from '../rig/wait-until.ts';
 
 const test = testUnless(missingPackage(...zookeeperPackages));
 keepRealFailureTimers();

@@ -1,12 +1,12 @@
 import { connectAsync, type MqttClient } from 'mqtt';
 import * as assert from 'uvu/assert';
 import { MqttWorkload } from '../faults/cluster/mqtt-workload.ts';
+import { withEmptyCluster } from '../rig/cluster/with-cluster.ts';
+import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 import { freePorts } from '../rig/network/free-ports.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { registerUser } from '../rig/test-users.ts';
 import { patienceMs, slowly, waitUntil } from '../rig/wait-until.ts';
-import { withEmptyCluster } from '../rig/cluster/with-cluster.ts';
-import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 import { Random } from '../simulation/random.ts';
 import { ana, numbers } from './mqtt-node.ts';
 import { PacketClient } from './packet-client.ts';

@@ -9,11 +9,11 @@ import { promisify } from 'node:util';
 import * as assert from 'uvu/assert';
 import { startNode } from '../../main.ts';
 import { nodeRedProgram } from '../install-system-packages.ts';
+import { pageShowing } from '../rig/http/with-browser.ts';
 import { freePorts } from '../rig/network/free-ports.ts';
 import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { patienceMs, waitUntil } from '../rig/wait-until.ts';
-import { pageShowing } from '../rig/http/with-browser.ts';
 import { testNodeSettings } from '../rig/with-node.ts';
 import { PacketClient } from './packet-client.ts';
 

@@ -1,11 +1,11 @@
 import * as assert from 'uvu/assert';
 import type { MqttClient } from '../../../proto/http/mqtt-clients.ts';
+import { withEmptyCluster } from '../rig/cluster/with-cluster.ts';
+import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 import { freePorts } from '../rig/network/free-ports.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { registerUser } from '../rig/test-users.ts';
 import { waitUntil } from '../rig/wait-until.ts';
-import { withEmptyCluster } from '../rig/cluster/with-cluster.ts';
-import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 import { ana, numbers } from './mqtt-node.ts';
 import { PacketClient } from './packet-client.ts';
 

@@ -3,10 +3,10 @@ import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { connect } from '../../../tui/client/client.ts';
 import { rejection } from '../../../tui/client/test/rejection.ts';
+import { withZooKeeper, zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
+import { withProxy } from '../rig/network/with-proxy.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { waitUntil } from '../rig/wait-until.ts';
-import { withProxy } from '../rig/network/with-proxy.ts';
-import { withZooKeeper, zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 import { type Operator, withOperator } from './with-operator.ts';
 
 const test = testUnless(missingPackage(...zookeeperPackages));

@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { partitionOfQueue } from '../../../proto/log/partition-hash.ts';
 import { connect } from '../../../tui/client/client.ts';
+import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 import { freePorts } from '../rig/network/free-ports.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { adminToken } from '../rig/test-users.ts';
 import { patienceMs, slowly, waitUntil } from '../rig/wait-until.ts';
-import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 import { type Operator, Served, withOperator } from './with-operator.ts';
 
 const test = testUnless(missingPackage(...zookeeperPackages));

@@ -1,8 +1,8 @@
 import * as assert from 'uvu/assert';
 import { partitionOfQueue } from '../../../proto/log/partition-hash.ts';
+import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { waitUntil } from '../rig/wait-until.ts';
-import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 import { type Operator, withOperator } from './with-operator.ts';
 
 const test = testUnless(missingPackage(...zookeeperPackages));

@@ -3,10 +3,10 @@ import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { partitionOfQueue } from '../../../proto/log/partition-hash.ts';
 import { unpackRelease } from '../compat/releases.ts';
+import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
+import { withMariadb } from '../rig/databases/with-mysql.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { slowly, waitUntil } from '../rig/wait-until.ts';
-import { withMariadb } from '../rig/databases/with-mysql.ts';
-import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 import { type Operator, withOperator } from './with-operator.ts';
 
 const test = testUnless(missingPackage(...zookeeperPackages, 'mariadb-server'));

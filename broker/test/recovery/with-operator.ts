@@ -9,11 +9,11 @@ import { commandsOf } from '../readme/document-commands.ts';
 import { installProgram } from '../readme/install-program.ts';
 import { runCommands } from '../readme/run-commands.ts';
 import { withShell } from '../readme/with-shell.ts';
+import { withZooKeeper, type ZooKeeperEnsemble } from '../rig/cluster/with-zookeeper.ts';
 import { freePorts } from '../rig/network/free-ports.ts';
 import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { registerUser } from '../rig/test-users.ts';
 import { patienceMs, slowly, waitUntil } from '../rig/wait-until.ts';
-import { withZooKeeper, type ZooKeeperEnsemble } from '../rig/cluster/with-zookeeper.ts';
 
 const program = resolve('dist/tui/main.js');
 const queues = Array.from({ length: 16 }, (_, index) => `q${index}`);

@@ -1,7 +1,7 @@
 import * as assert from 'uvu/assert';
+import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 import { isFullMatrix } from '../rig/full-matrix.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
-import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 import { type Operator, withOperator } from './with-operator.ts';
 
 const test = testUnless(missingPackage(...zookeeperPackages));

@@ -14,11 +14,11 @@ import { installProgram } from '../readme/install-program.ts';
 import { runCommands } from '../readme/run-commands.ts';
 import { withShell } from '../readme/with-shell.ts';
 import { freePorts } from '../rig/network/free-ports.ts';
+import { nginx, withReverseProxy } from '../rig/network/with-reverse-proxy.ts';
 import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { registerUser } from '../rig/test-users.ts';
 import { slowly, waitUntil } from '../rig/wait-until.ts';
-import { nginx, withReverseProxy } from '../rig/network/with-reverse-proxy.ts';
 import {
   createKey,
   endpointOf,

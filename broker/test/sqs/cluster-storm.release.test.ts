@@ -2,10 +2,10 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { SQS } from '@aws-sdk/client-sqs';
 import * as assert from 'uvu/assert';
+import { type ClusterRig, withEmptyCluster } from '../rig/cluster/with-cluster.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { registerUser } from '../rig/test-users.ts';
 import { slowly, waitUntil } from '../rig/wait-until.ts';
-import { type ClusterRig, withEmptyCluster } from '../rig/cluster/with-cluster.ts';
 import { createKey, endpointOf, type Key, sqsClient } from './sqs-node.ts';
 
 const test = testUnless(missingPackage('zookeeper', 'default-jre-headless'));

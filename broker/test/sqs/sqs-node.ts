@@ -10,8 +10,8 @@ import {
 } from '@aws-sdk/client-sqs';
 import { test } from 'uvu';
 import type { NodeSettings } from '../../main.ts';
-import { requestWithRetries } from '../rig/http/request-with-retries.ts';
 import { SharedServer } from '../rig/databases/shared-server.ts';
+import { requestWithRetries } from '../rig/http/request-with-retries.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { type TestNode, withNode } from '../rig/with-node.ts';
 

@@ -1,5 +1,4 @@
 import * as assert from 'uvu/assert';
-import { missingPackage, testUnless } from '../../../broker/test/rig/test-unless.ts';
 import {
   pgbouncerPackages,
   withPgbouncer,
@@ -8,6 +7,7 @@ import {
   postgresPackages,
   withPostgres,
 } from '../../../broker/test/rig/databases/with-postgres.ts';
+import { missingPackage, testUnless } from '../../../broker/test/rig/test-unless.ts';
 import { sampleBatch, unlimited } from '../../conformance/sample-rows.ts';
 import { openErrorOf, withStore } from '../../test/with-store.ts';
 

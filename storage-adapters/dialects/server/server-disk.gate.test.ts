@@ -10,9 +10,6 @@ import {
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { serverUser } from '../../../broker/test/rig/databases/database-process.ts';
-import { missingSmallDisk, withSmallDisk } from '../../../broker/test/rig/disks/small-disk.ts';
-import { missingPackage, testUnless } from '../../../broker/test/rig/test-unless.ts';
-import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import {
   type MysqlRig,
   mariadbPackages,
@@ -23,7 +20,10 @@ import {
   postgresPackages,
   withPostgres,
 } from '../../../broker/test/rig/databases/with-postgres.ts';
+import { missingSmallDisk, withSmallDisk } from '../../../broker/test/rig/disks/small-disk.ts';
 import { withProxy } from '../../../broker/test/rig/network/with-proxy.ts';
+import { missingPackage, testUnless } from '../../../broker/test/rig/test-unless.ts';
+import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { emptySlice, sampleBatch } from '../../conformance/sample-rows.ts';
 import { assertCode } from '../../conformance/suite.ts';
 import { openStorage } from '../../open-storage.ts';

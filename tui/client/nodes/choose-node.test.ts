@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { type FaultProxy, withProxy } from '../../../broker/test/rig/network/with-proxy.ts';
+import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { queuePaths } from '../../../proto/http/paths.ts';
 import { partitionOfQueue } from '../../../proto/log/partition-hash.ts';
 import type { Chasqui } from '../chasqui.ts';

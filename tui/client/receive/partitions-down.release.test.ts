@@ -1,9 +1,9 @@
 import * as assert from 'uvu/assert';
+import { withEmptyCluster } from '../../../broker/test/rig/cluster/with-cluster.ts';
+import { zookeeperPackages } from '../../../broker/test/rig/cluster/with-zookeeper.ts';
 import { missingPackage, testUnless } from '../../../broker/test/rig/test-unless.ts';
 import { registerUser } from '../../../broker/test/rig/test-users.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
-import { withEmptyCluster } from '../../../broker/test/rig/cluster/with-cluster.ts';
-import { zookeeperPackages } from '../../../broker/test/rig/cluster/with-zookeeper.ts';
 import { withTarget } from '../../../broker/webhooks/test/with-target.ts';
 import { allowing, hookTo } from '../../../broker/webhooks/test/with-webhook-node.ts';
 import { partitionOfTopicMessage } from '../../../proto/log/partition-hash.ts';

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { withProxy } from '../../../broker/test/rig/network/with-proxy.ts';
+import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { pollHeader, pollPaths, queuePaths } from '../../../proto/http/paths.ts';
 import { connect } from '../connect.ts';
 import { createFilledQueues, totals } from '../test/filled-queues.ts';

@@ -1,8 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { password, withBrokerEdge } from '../../../broker/test/rig/http/with-broker-edge.ts';
 import { registerUser } from '../../../broker/test/rig/test-users.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
-import { password, withBrokerEdge } from '../../../broker/test/rig/http/with-broker-edge.ts';
 import { withNode } from '../../../broker/test/rig/with-node.ts';
 import { type Chasqui, connect, type DefinitionSet } from '../client.ts';
 import { rejection } from '../test/rejection.ts';

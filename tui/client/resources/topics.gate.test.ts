@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { withProxy } from '../../../broker/test/rig/network/with-proxy.ts';
+import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import type { Chasqui } from '../chasqui.ts';
 import { connect } from '../connect.ts';
 import { rejection } from '../test/rejection.ts';

@@ -1,9 +1,9 @@
 import * as assert from 'uvu/assert';
 import { createQueues } from '../../../broker/bench/harness/create-queues.ts';
 import { keepRealFailureTimers } from '../../../broker/test/rig/cluster/failure-timers.ts';
-import { missingPackage, testUnless } from '../../../broker/test/rig/test-unless.ts';
 import { withCluster } from '../../../broker/test/rig/cluster/with-cluster.ts';
 import { zookeeperPackages } from '../../../broker/test/rig/cluster/with-zookeeper.ts';
+import { missingPackage, testUnless } from '../../../broker/test/rig/test-unless.ts';
 import { connect, type Retry } from '../client.ts';
 
 keepRealFailureTimers();

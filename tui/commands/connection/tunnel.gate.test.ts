@@ -1,9 +1,9 @@
 import * as assert from 'uvu/assert';
-import { missingPackage, testUnless } from '../../../broker/test/rig/test-unless.ts';
 import { withCluster } from '../../../broker/test/rig/cluster/with-cluster.ts';
-import { withNode } from '../../../broker/test/rig/with-node.ts';
-import { withProxy } from '../../../broker/test/rig/network/with-proxy.ts';
 import { zookeeperPackages } from '../../../broker/test/rig/cluster/with-zookeeper.ts';
+import { withProxy } from '../../../broker/test/rig/network/with-proxy.ts';
+import { missingPackage, testUnless } from '../../../broker/test/rig/test-unless.ts';
+import { withNode } from '../../../broker/test/rig/with-node.ts';
 import { ContextStore } from '../../client/internal.ts';
 import { password, runCommandLine, runUntilError, withCommands } from '../test/with-commands.ts';
 

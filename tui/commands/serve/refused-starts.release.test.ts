@@ -1,12 +1,12 @@
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
-import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-directory.ts';
-import { missingPackage, testUnless } from '../../../broker/test/rig/test-unless.ts';
-import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import {
   withCoordinator,
   zookeeperPackages,
 } from '../../../broker/test/rig/cluster/with-zookeeper.ts';
+import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-directory.ts';
+import { missingPackage, testUnless } from '../../../broker/test/rig/test-unless.ts';
+import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { type Spawned, spawnChasqui } from '../test/spawn-chasqui.ts';
 
 const test = testUnless(missingPackage(...zookeeperPackages));

@@ -2,8 +2,6 @@ import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { contents, maintenance, makeHistory } from '../../../broker/runtime/test/pruned-history.ts';
 import { withRuntime } from '../../../broker/runtime/test/with-runtime.ts';
-import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-directory.ts';
-import { missingPackage, testUnless } from '../../../broker/test/rig/test-unless.ts';
 import {
   hastyMysql,
   mariadbPackages,
@@ -14,6 +12,8 @@ import {
   postgresPackages,
   withPostgres,
 } from '../../../broker/test/rig/databases/with-postgres.ts';
+import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-directory.ts';
+import { missingPackage, testUnless } from '../../../broker/test/rig/test-unless.ts';
 import { openStorage } from '../../../storage-adapters/open-storage.ts';
 import { runCommandLine } from '../test/with-commands.ts';
 

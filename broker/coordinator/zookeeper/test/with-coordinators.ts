@@ -1,6 +1,6 @@
+import { withZooKeeper, type ZooKeeperEnsemble } from '../../../test/rig/cluster/with-zookeeper.ts';
 import { UnreliableLink } from '../../../test/rig/network/unreliable-link.ts';
 import { waitUntil } from '../../../test/rig/wait-until.ts';
-import { withZooKeeper, type ZooKeeperEnsemble } from '../../../test/rig/cluster/with-zookeeper.ts';
 import type { Coordinator } from '../../coordinator.ts';
 import { ContractProcess } from '../../test/contract-process.ts';
 import { ZooKeeperCoordinator } from '../zookeeper-coordinator.ts';

@@ -1,8 +1,8 @@
 import * as assert from 'uvu/assert';
+import { withZooKeeper, type ZooKeeperEnsemble } from '../../../test/rig/cluster/with-zookeeper.ts';
 import { SharedServer } from '../../../test/rig/databases/shared-server.ts';
 import { UnreliableLink } from '../../../test/rig/network/unreliable-link.ts';
 import { waitUntil } from '../../../test/rig/wait-until.ts';
-import { withZooKeeper, type ZooKeeperEnsemble } from '../../../test/rig/cluster/with-zookeeper.ts';
 import { ZooKeeperConnection } from '../zookeeper-connection.ts';
 import { type SessionChange, ZooKeeperSession } from '../zookeeper-session.ts';
 

@@ -2,12 +2,12 @@ import type { AddressInfo } from 'node:net';
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { jsonText, onOneLine } from '../../../test/rig/samples/json-text-arbitrary.ts';
 import {
   type BrokerEdge,
   password,
   withBrokerEdge,
 } from '../../../test/rig/http/with-broker-edge.ts';
+import { jsonText, onOneLine } from '../../../test/rig/samples/json-text-arbitrary.ts';
 
 const texts = fc.sample(jsonText, 200);
 const bodyOf = (space: string) =>

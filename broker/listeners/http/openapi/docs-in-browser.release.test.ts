@@ -2,8 +2,8 @@ import { once } from 'node:events';
 import { createServer, request } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import * as assert from 'uvu/assert';
-import { missingPackage, testUnless } from '../../../test/rig/test-unless.ts';
 import { pageShowing } from '../../../test/rig/http/with-browser.ts';
+import { missingPackage, testUnless } from '../../../test/rig/test-unless.ts';
 import { withNode } from '../../../test/rig/with-node.ts';
 
 const test = testUnless(missingPackage('chromium'));

@@ -5,13 +5,13 @@ import { limits } from '../../../../proto/limits.ts';
 import { changeLeaderOnce } from '../../../router/test/change-leader-once.ts';
 import type { Call } from '../../../test/rig/http/call-app.ts';
 import { type Follower, followEvents } from '../../../test/rig/http/follow-events.ts';
-import { refusalOf } from '../../../test/rig/refusal-of.ts';
-import { waitUntil } from '../../../test/rig/wait-until.ts';
 import {
   type BrokerEdge,
   password,
   withBrokerEdge,
 } from '../../../test/rig/http/with-broker-edge.ts';
+import { refusalOf } from '../../../test/rig/refusal-of.ts';
+import { waitUntil } from '../../../test/rig/wait-until.ts';
 
 interface FollowOptions {
   readonly query?: string;

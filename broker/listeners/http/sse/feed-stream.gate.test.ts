@@ -3,8 +3,8 @@ import * as assert from 'uvu/assert';
 import { limits } from '../../../../proto/limits.ts';
 import type { Call } from '../../../test/rig/http/call-app.ts';
 import { type Follower, followEvents } from '../../../test/rig/http/follow-events.ts';
-import { waitUntil } from '../../../test/rig/wait-until.ts';
 import { type BrokerEdge, withBrokerEdge } from '../../../test/rig/http/with-broker-edge.ts';
+import { waitUntil } from '../../../test/rig/wait-until.ts';
 
 interface Rig extends BrokerEdge {
   /** The owner of the private queue `q`. */

@@ -6,9 +6,9 @@ import { rejection } from '../../../../tui/client/test/rejection.ts';
 import type { MemoryBudget } from '../../../core/memory/memory-budget.ts';
 import type { Call } from '../../../test/rig/http/call-app.ts';
 import { type Follower, followEvents } from '../../../test/rig/http/follow-events.ts';
+import { type BrokerEdge, withBrokerEdge } from '../../../test/rig/http/with-broker-edge.ts';
 import { refusalOf } from '../../../test/rig/refusal-of.ts';
 import { waitUntil } from '../../../test/rig/wait-until.ts';
-import { type BrokerEdge, withBrokerEdge } from '../../../test/rig/http/with-broker-edge.ts';
 
 interface Shop extends BrokerEdge {
   /** The owner of the private topic `shop`. */

@@ -1,9 +1,9 @@
 import * as assert from 'uvu/assert';
 import { keepRealFailureTimers } from '../../rig/cluster/failure-timers.ts';
-import { missingPackage, testUnless } from '../../rig/test-unless.ts';
+import { zookeeperPackages } from '../../rig/cluster/with-zookeeper.ts';
 import { mariadbPackages } from '../../rig/databases/with-mysql.ts';
 import { postgresPackages } from '../../rig/databases/with-postgres.ts';
-import { zookeeperPackages } from '../../rig/cluster/with-zookeeper.ts';
+import { missingPackage, testUnless } from '../../rig/test-unless.ts';
 import { checkOrder } from './check-order.ts';
 import { runClusterFaults } from './cluster-faults.ts';
 import { describeReport } from './cluster-report.ts';

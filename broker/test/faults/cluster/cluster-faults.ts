@@ -1,8 +1,8 @@
 import { appendFileSync, closeSync, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Release } from '../../compat/releases.ts';
-import { type SendStats, slownessOf } from '../../rig/neighbour.ts';
 import { missingSlowDisks } from '../../rig/disks/slow-disk.ts';
+import { type SendStats, slownessOf } from '../../rig/neighbour.ts';
 import { longPatienceMs, patienceMs, slowly, waitUntil } from '../../rig/wait-until.ts';
 import { Random } from '../../simulation/random.ts';
 import { createResources, Programs } from '../programs/programs.ts';

@@ -1,8 +1,8 @@
 import * as assert from 'uvu/assert';
 import { keepRealFailureTimers } from '../../rig/cluster/failure-timers.ts';
+import { zookeeperPackages } from '../../rig/cluster/with-zookeeper.ts';
 import { missingNetworkNamespaces } from '../../rig/network/network-namespaces.ts';
 import { missingPackage, testUnless } from '../../rig/test-unless.ts';
-import { zookeeperPackages } from '../../rig/cluster/with-zookeeper.ts';
 import { runClusterFaults } from './cluster-faults.ts';
 import { describeReport } from './cluster-report.ts';
 import type { CutName } from './cuts.ts';

@@ -2,19 +2,19 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Release } from '../../compat/releases.ts';
-import { freePorts } from '../../rig/network/free-ports.ts';
-import {
-  missingNetworkNamespaces,
-  NetworkNamespaces,
-} from '../../rig/network/network-namespaces.ts';
-import { SlowDisk } from '../../rig/disks/slow-disk.ts';
-import { missingSmallDisk, mountDisk, unmountDisk } from '../../rig/disks/small-disk.ts';
-import { longPatienceMs, slowly, waitUntil } from '../../rig/wait-until.ts';
 import {
   ensembleInNamespaces,
   startEnsemble,
   type ZooKeeperEnsemble,
 } from '../../rig/cluster/with-zookeeper.ts';
+import { SlowDisk } from '../../rig/disks/slow-disk.ts';
+import { missingSmallDisk, mountDisk, unmountDisk } from '../../rig/disks/small-disk.ts';
+import { freePorts } from '../../rig/network/free-ports.ts';
+import {
+  missingNetworkNamespaces,
+  NetworkNamespaces,
+} from '../../rig/network/network-namespaces.ts';
+import { longPatienceMs, slowly, waitUntil } from '../../rig/wait-until.ts';
 import { ClusterClient } from './cluster-client.ts';
 import { NodeDatabases } from './node-databases.ts';
 import { ServedNode } from './served-node.ts';

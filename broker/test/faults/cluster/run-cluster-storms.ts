@@ -1,8 +1,8 @@
 import { randomInt } from 'node:crypto';
-import { missingPackage } from '../../rig/test-unless.ts';
+import { zookeeperPackages } from '../../rig/cluster/with-zookeeper.ts';
 import { mariadbPackages } from '../../rig/databases/with-mysql.ts';
 import { postgresPackages } from '../../rig/databases/with-postgres.ts';
-import { zookeeperPackages } from '../../rig/cluster/with-zookeeper.ts';
+import { missingPackage } from '../../rig/test-unless.ts';
 import { type FaultReport, runClusterFaults } from './cluster-faults.ts';
 import { describeReport, outageTable } from './cluster-report.ts';
 import { missingRoot } from './fault-cluster.ts';

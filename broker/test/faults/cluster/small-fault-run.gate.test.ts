@@ -1,7 +1,7 @@
 import * as assert from 'uvu/assert';
 import { keepRealFailureTimers } from '../../rig/cluster/failure-timers.ts';
-import { missingPackage, testUnless } from '../../rig/test-unless.ts';
 import { zookeeperPackages } from '../../rig/cluster/with-zookeeper.ts';
+import { missingPackage, testUnless } from '../../rig/test-unless.ts';
 import { runClusterFaults } from './cluster-faults.ts';
 import { killLeader, pauseLeaderBriefly } from './process-faults.ts';
 

@@ -3,9 +3,9 @@ import { chownSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import mysql from 'mysql2/promise';
 import { mysqlDirectory } from '../../install-system-packages.ts';
-import { asServerUser, DatabaseProcess, serverUser } from './database-process.ts';
 import { startOnFreePort } from '../network/start-on-free-port.ts';
 import { withTemporaryDirectory } from '../temporary-directory.ts';
+import { asServerUser, DatabaseProcess, serverUser } from './database-process.ts';
 
 export const mariadbPackages = ['mariadb-server-core'] as const;
 export const mysqlPackages = ['mysql-server=8.4'] as const;

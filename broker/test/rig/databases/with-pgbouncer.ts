@@ -1,9 +1,9 @@
 import { chownSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import pg from 'pg';
-import { DatabaseProcess, serverUser } from './database-process.ts';
 import { startOnFreePort } from '../network/start-on-free-port.ts';
 import { withTemporaryDirectory } from '../temporary-directory.ts';
+import { DatabaseProcess, serverUser } from './database-process.ts';
 import type { PostgresRig } from './with-postgres.ts';
 
 export const pgbouncerPackages = ['pgbouncer'] as const;

@@ -2,10 +2,10 @@ import { spawnSync } from 'node:child_process';
 import { chownSync, existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import pg from 'pg';
-import { asServerUser, DatabaseProcess, serverUser } from './database-process.ts';
 import { startOnFreePort } from '../network/start-on-free-port.ts';
 import { withTemporaryDirectory } from '../temporary-directory.ts';
 import { waitUntil } from '../wait-until.ts';
+import { asServerUser, DatabaseProcess, serverUser } from './database-process.ts';
 
 export const postgresPackages = ['postgresql'] as const;
 

@@ -1,12 +1,12 @@
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { DatabaseRig } from './database-nodes.ts';
 import { startOnFreePort } from '../network/start-on-free-port.ts';
+import { type FaultProxy, withProxy } from '../network/with-proxy.ts';
 import { waitUntil } from '../wait-until.ts';
+import type { DatabaseRig } from './database-nodes.ts';
 import { type MysqlRig, withMariadb } from './with-mysql.ts';
 import { PostgresRig, withPostgres } from './with-postgres.ts';
-import { type FaultProxy, withProxy } from '../network/with-proxy.ts';
 
 /** A commit that waits for the replica. Each attempt has a new `id`. */
 export interface WaitingCommit {

@@ -1,13 +1,13 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import * as assert from 'uvu/assert';
+import { testUnless } from '../test-unless.ts';
+import { waitUntil } from '../wait-until.ts';
 import {
   missingNetworkNamespaces,
   type NetworkNamespaces,
   withNetworkNamespaces,
 } from './network-namespaces.ts';
-import { testUnless } from '../test-unless.ts';
-import { waitUntil } from '../wait-until.ts';
 
 const test = testUnless(missingNetworkNamespaces());
 

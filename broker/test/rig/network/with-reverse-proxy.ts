@@ -3,9 +3,9 @@ import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
-import { freePorts } from './free-ports.ts';
 import { withTemporaryDirectory } from '../temporary-directory.ts';
 import { waitUntil } from '../wait-until.ts';
+import { freePorts } from './free-ports.ts';
 
 interface ProxyProgram {
   readonly command: string;

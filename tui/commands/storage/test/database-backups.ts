@@ -15,14 +15,14 @@ import {
   databasePackages,
 } from '../../../../broker/test/rig/databases/database-nodes.ts';
 import { SharedServer } from '../../../../broker/test/rig/databases/shared-server.ts';
-import { withTemporaryDirectory } from '../../../../broker/test/rig/temporary-directory.ts';
-import { missingPackage, testUnless } from '../../../../broker/test/rig/test-unless.ts';
 import {
   mysqlPackages,
   withMariadb,
   withMysql,
 } from '../../../../broker/test/rig/databases/with-mysql.ts';
 import { withPostgres } from '../../../../broker/test/rig/databases/with-postgres.ts';
+import { withTemporaryDirectory } from '../../../../broker/test/rig/temporary-directory.ts';
+import { missingPackage, testUnless } from '../../../../broker/test/rig/test-unless.ts';
 import { openStorage } from '../../../../storage-adapters/open-storage.ts';
 import { runCommandLine } from '../../test/with-commands.ts';
 

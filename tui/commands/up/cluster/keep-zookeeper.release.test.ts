@@ -1,7 +1,7 @@
 import * as assert from 'uvu/assert';
+import { zookeeperPackages } from '../../../../broker/test/rig/cluster/with-zookeeper.ts';
 import { missingPackage, testUnless } from '../../../../broker/test/rig/test-unless.ts';
 import { waitUntil } from '../../../../broker/test/rig/wait-until.ts';
-import { zookeeperPackages } from '../../../../broker/test/rig/cluster/with-zookeeper.ts';
 import { withLocalCluster } from './test/with-local-cluster.ts';
 
 const test = testUnless(missingPackage(...zookeeperPackages));

@@ -2,13 +2,13 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { keepRealFailureTimers } from '../../../../broker/test/rig/cluster/failure-timers.ts';
-import { missingPackage, testUnless } from '../../../../broker/test/rig/test-unless.ts';
-import { slowly, waitUntil } from '../../../../broker/test/rig/wait-until.ts';
 import {
   withCoordinator,
   withZooKeeper,
   zookeeperPackages,
 } from '../../../../broker/test/rig/cluster/with-zookeeper.ts';
+import { missingPackage, testUnless } from '../../../../broker/test/rig/test-unless.ts';
+import { slowly, waitUntil } from '../../../../broker/test/rig/wait-until.ts';
 import { ContextStore } from '../../../client/contexts/context-store.ts';
 import { spawnShell } from '../../test/spawn-chasqui.ts';
 import { closedUrl } from '../../test/with-commands.ts';

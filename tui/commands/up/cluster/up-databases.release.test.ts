@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
-import { missingPackage, testUnless } from '../../../../broker/test/rig/test-unless.ts';
+import { zookeeperPackages } from '../../../../broker/test/rig/cluster/with-zookeeper.ts';
 import {
   mariadbPackages,
   mysqlPackages,
@@ -12,7 +12,7 @@ import {
   postgresPackages,
   withPostgres,
 } from '../../../../broker/test/rig/databases/with-postgres.ts';
-import { zookeeperPackages } from '../../../../broker/test/rig/cluster/with-zookeeper.ts';
+import { missingPackage, testUnless } from '../../../../broker/test/rig/test-unless.ts';
 import { type Spawned, spawnChasqui } from '../../test/spawn-chasqui.ts';
 import { type UpRig, withLocalCluster } from './test/with-local-cluster.ts';
 

@@ -2,13 +2,13 @@ import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { Entry, type IEntry, Outcome, PurgeScope } from '../../../proto/log/log-messages.ts';
-import { NaivePartition } from '../../test/simulation/naive-partition.ts';
+import { NaivePartition } from '../../test/simulation/models/naive-partition.ts';
 import {
   countsOf,
   isHeld,
   type NaiveMessage,
   type NaiveQueue,
-} from '../../test/simulation/naive-queue.ts';
+} from '../../test/simulation/models/naive-queue.ts';
 import { unpackOffsets } from '../packed/offset-delta-codec.ts';
 import { DataPartitionState } from './data-partition-state.ts';
 

@@ -3,8 +3,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
-import { NaivePartition } from '../../test/simulation/naive-partition.ts';
-import { countsOf, find, isBlocked, isLive } from '../../test/simulation/naive-queue.ts';
+import { NaivePartition } from '../../test/simulation/models/naive-partition.ts';
+import { countsOf, find, isBlocked, isLive } from '../../test/simulation/models/naive-queue.ts';
 import { Random } from '../../test/simulation/random.ts';
 import type { LeaseGrant } from '../dispatch/leases/lease.ts';
 import type { SettleAction } from './partition-input.ts';

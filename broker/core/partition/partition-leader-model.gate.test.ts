@@ -2,14 +2,14 @@ import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type ISettled, Outcome } from '../../../proto/log/log-messages.ts';
-import { NaivePartition } from '../../test/simulation/naive-partition.ts';
+import { NaivePartition } from '../../test/simulation/models/naive-partition.ts';
 import {
   countsOf,
   deadlineOf,
   isHeld,
   type NaiveMessage,
   type NaiveQueue,
-} from '../../test/simulation/naive-queue.ts';
+} from '../../test/simulation/models/naive-queue.ts';
 import type { DefinitionChange } from '../catalog/definition-changes.ts';
 import type { LeaseGrant } from '../dispatch/leases/lease.ts';
 import type { LeaseClaim } from '../dispatch/leases/lease-token.ts';

@@ -15,7 +15,7 @@ import {
 import type { SnapshotChunk } from '../../runtime/store/snapshot.ts';
 import type { ModelNetwork } from '../replication/model-network.ts';
 import { copyOf } from '../rig/copy-of.ts';
-import { LinkSpeeds } from './link-speeds.ts';
+import { LinkSpeeds } from './failures/link-speeds.ts';
 import type { ProcessTime } from './process-time.ts';
 import type { Random } from './random.ts';
 

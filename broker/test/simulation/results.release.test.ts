@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { Entry } from '../../../proto/log/log-messages.ts';
 import type { Delivery } from '../../router/messages/message-types.ts';
 import type { EndedMessage } from '../../router/messages/result-types.ts';
-import type { NaiveMessage, NaiveQueue } from './naive-queue.ts';
+import type { NaiveMessage, NaiveQueue } from './models/naive-queue.ts';
 import { Random } from './random.ts';
 import { Simulation } from './simulation.ts';
 import { attempt, sleepRandomly } from './world.ts';

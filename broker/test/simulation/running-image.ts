@@ -1,4 +1,4 @@
-import type { DiskMishap, StruckCluster } from './disk-mishap.ts';
+import type { DiskMishap, StruckCluster } from './failures/disk-mishap.ts';
 import type { Random } from './random.ts';
 import type { DiskCopy } from './simulated-disk.ts';
 import type { SimulatedNode } from './simulated-node.ts';

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { NaiveQueue } from './naive-queue.ts';
+import type { NaiveQueue } from './models/naive-queue.ts';
 import { Simulation } from './simulation.ts';
 
 for (const cluster of [false, true]) {

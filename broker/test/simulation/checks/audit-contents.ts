@@ -1,6 +1,6 @@
 import type { DataPartitionState } from '../../../core/groups/data-partition-state.ts';
 import { isSeekStalled } from '../../../core/groups/group-seek.ts';
-import type { NaiveDefinition } from '../naive-catalog.ts';
+import type { NaiveDefinition } from '../models/naive-catalog.ts';
 import { auditGroup, liveGroups } from './audit-groups.ts';
 import { auditTopics } from './audit-topics.ts';
 import type { Audited } from './audited.ts';

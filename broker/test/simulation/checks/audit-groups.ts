@@ -4,7 +4,7 @@ import type { GroupView } from '../../../router/lists/view-types.ts';
 import type { MessageStatus } from '../../../router/messages/message-types.ts';
 import type { Router } from '../../../router/router.ts';
 import type { BrowseState } from '../../../runtime/queries/partition-query.ts';
-import { shownState } from '../naive-postponing.ts';
+import { shownState } from '../models/naive-postponing.ts';
 import {
   countsOf,
   intervalsNeeded,
@@ -12,7 +12,7 @@ import {
   isLive,
   liveIn,
   type NaiveQueue,
-} from '../naive-queue.ts';
+} from '../models/naive-queue.ts';
 import { codeOf, isTransient } from '../world.ts';
 import type { Audited } from './audited.ts';
 import { compareStatus } from './compare-status.ts';

@@ -1,6 +1,6 @@
 import { Entry, type IEntry, type IMessage, Outcome } from '../../../../proto/log/log-messages.ts';
 import { toMessageUuid } from '../../../../proto/log/message-uuid.ts';
-import { payloadOf } from '../naive-queue.ts';
+import { payloadOf } from '../models/naive-queue.ts';
 import type { AuditedCluster } from './audited.ts';
 
 type Surroundings = Pick<AuditedCluster, 'history' | 'ledger' | 'models'>;

@@ -4,7 +4,7 @@ import { isStaged } from '../../../core/postpone/postponed-messages.ts';
 import { hostingPartitionsOf } from '../../../core/routing/hosting-partitions.ts';
 import type { QueueRunner } from '../../../runtime/partition/partition-runner.ts';
 import { installSnapshot } from '../../../runtime/store/snapshot.ts';
-import { isBlocked } from '../naive-queue.ts';
+import { isBlocked } from '../models/naive-queue.ts';
 import type { Random } from '../random.ts';
 import type { SimulatedNode } from '../simulated-node.ts';
 import { auditReplicas } from './audit-cluster.ts';

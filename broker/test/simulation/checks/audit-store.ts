@@ -1,9 +1,9 @@
 import { Entry } from '../../../../proto/log/log-messages.ts';
 import type { LogRow } from '../../../../storage-adapters/storage-adapter.ts';
 import { isRowRetained } from '../../../runtime/store/prune.ts';
-import { reachesNaively } from '../naive-filter.ts';
-import type { NaivePartition } from '../naive-partition.ts';
-import { isHeld } from '../naive-queue.ts';
+import { reachesNaively } from '../models/naive-filter.ts';
+import type { NaivePartition } from '../models/naive-partition.ts';
+import { isHeld } from '../models/naive-queue.ts';
 import type { SimulatedNode } from '../simulated-node.ts';
 import type { AuditedCluster } from './audited.ts';
 

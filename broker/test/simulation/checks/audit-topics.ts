@@ -1,10 +1,10 @@
 import { partitionsOfTopic } from '../../../../proto/log/partition-hash.ts';
 import type { MessageStatus } from '../../../router/messages/message-types.ts';
 import type { ReadTopic, TopicMessage } from '../../../router/topics/topic-types.ts';
-import type { NaiveDefinition } from '../naive-catalog.ts';
-import type { NaivePartition } from '../naive-partition.ts';
-import { isHeld, type NaiveMessage, type NaiveQueue } from '../naive-queue.ts';
-import type { NaivePublished, NaiveTopic } from '../naive-topics.ts';
+import type { NaiveDefinition } from '../models/naive-catalog.ts';
+import type { NaivePartition } from '../models/naive-partition.ts';
+import { isHeld, type NaiveMessage, type NaiveQueue } from '../models/naive-queue.ts';
+import type { NaivePublished, NaiveTopic } from '../models/naive-topics.ts';
 import { statusOf } from './audit-groups.ts';
 import type { Audited } from './audited.ts';
 import { compareStatus } from './compare-status.ts';

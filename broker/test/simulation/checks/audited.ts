@@ -1,7 +1,7 @@
 import type { DataPartitionState } from '../../../core/groups/data-partition-state.ts';
 import type { ClientCalls } from '../client-calls.ts';
-import type { NaiveCatalog } from '../naive-catalog.ts';
-import type { NaivePartition } from '../naive-partition.ts';
+import type { NaiveCatalog } from '../models/naive-catalog.ts';
+import type { NaivePartition } from '../models/naive-partition.ts';
 import type { Profile } from '../profile.ts';
 import type { SimulatedNode } from '../simulated-node.ts';
 import type { World } from '../world.ts';

@@ -1,6 +1,6 @@
 import type { MessageStatus } from '../../../router/messages/message-types.ts';
-import { shownState } from '../naive-postponing.ts';
-import type { NaiveMessage } from '../naive-queue.ts';
+import { shownState } from '../models/naive-postponing.ts';
+import type { NaiveMessage } from '../models/naive-queue.ts';
 import type { Audited } from './audited.ts';
 
 type GroupStatus = MessageStatus['groups'][number];

@@ -1,5 +1,5 @@
 import type { Router } from '../../../router/router.ts';
-import { isLive } from '../naive-queue.ts';
+import { isLive } from '../models/naive-queue.ts';
 import { areSeeksStalled } from './audit-contents.ts';
 import { type LiveGroup, liveGroups } from './audit-groups.ts';
 import type { Audited } from './audited.ts';

@@ -1,13 +1,13 @@
 import type { Delivery, SettleResult } from '../../../router/messages/message-types.ts';
-import type { NaivePartition } from '../naive-partition.ts';
+import type { NaivePartition } from '../models/naive-partition.ts';
 import {
   deadlineOf,
   isBlocked,
   isHeld,
   type NaiveMessage,
   type NaiveQueue,
-} from '../naive-queue.ts';
-import { scheduledPayload } from '../naive-schedules.ts';
+} from '../models/naive-queue.ts';
+import { scheduledPayload } from '../models/naive-schedules.ts';
 import { positionOf, type Send, SendLedger } from './send-ledger.ts';
 
 /** Positions of fields in a lease token. */

@@ -1,7 +1,7 @@
 import { limits } from '../../../../proto/limits.ts';
 import type { Delivery, SendResult } from '../../../router/messages/message-types.ts';
-import type { NaivePartition } from '../naive-partition.ts';
-import type { NaiveMessage } from '../naive-queue.ts';
+import type { NaivePartition } from '../models/naive-partition.ts';
+import type { NaiveMessage } from '../models/naive-queue.ts';
 import type { Anomaly, AnomalyClass } from './anomaly.ts';
 
 type SendState = 'under way' | 'unknown' | 'confirmed' | 'refused';

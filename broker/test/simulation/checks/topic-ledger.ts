@@ -1,9 +1,9 @@
 import type { MessageStatus } from '../../../router/messages/message-types.ts';
 import type { TopicMessage } from '../../../router/topics/topic-types.ts';
-import type { NaiveCatalog } from '../naive-catalog.ts';
-import type { NaivePartition } from '../naive-partition.ts';
-import { isHeld } from '../naive-queue.ts';
-import type { NaivePublished } from '../naive-topics.ts';
+import type { NaiveCatalog } from '../models/naive-catalog.ts';
+import type { NaivePartition } from '../models/naive-partition.ts';
+import { isHeld } from '../models/naive-queue.ts';
+import type { NaivePublished } from '../models/naive-topics.ts';
 import type { Random } from '../random.ts';
 import type { Found, Ledger } from './ledger.ts';
 

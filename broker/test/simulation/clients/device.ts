@@ -1,7 +1,7 @@
 import { positionOf } from '../checks/send-ledger.ts';
-import { reachesNaively } from '../naive-filter.ts';
-import type { NaivePartition } from '../naive-partition.ts';
-import type { NaivePublished } from '../naive-topics.ts';
+import { reachesNaively } from '../models/naive-filter.ts';
+import type { NaivePartition } from '../models/naive-partition.ts';
+import type { NaivePublished } from '../models/naive-topics.ts';
 import type { Random } from '../random.ts';
 import type { SimulatedNode } from '../simulated-node.ts';
 import { type Participant, sleepRandomly, type World } from '../world.ts';

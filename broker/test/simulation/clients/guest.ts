@@ -2,7 +2,7 @@ import { AuthenticatedUser } from '../../../auth/authenticated-user.ts';
 import type { Actor } from '../../../core/catalog/access/authorize.ts';
 import type { Router } from '../../../router/router.ts';
 import type { NodeRuntime } from '../../../runtime/node-runtime.ts';
-import type { NaivePermissions } from '../naive-permissions.ts';
+import type { NaivePermissions } from '../models/naive-permissions.ts';
 import type { Random } from '../random.ts';
 import type { SimulatedNode } from '../simulated-node.ts';
 import { codeOf, type Participant, sleepRandomly, type World } from '../world.ts';

@@ -1,7 +1,7 @@
 import type { LiveMessage, MqttTopics } from '../../../router/mqtt/mqtt-topics.ts';
 import type { NodeRouter } from '../../../router/node-router.ts';
-import type { NaivePartition } from '../naive-partition.ts';
-import { isAscending } from '../naive-queue.ts';
+import type { NaivePartition } from '../models/naive-partition.ts';
+import { isAscending } from '../models/naive-queue.ts';
 import type { Random } from '../random.ts';
 import type { SimulatedNode } from '../simulated-node.ts';
 import { type Participant, ResponseLost, sleepRandomly, type World } from '../world.ts';

@@ -1,4 +1,4 @@
-import type { NaivePartition } from '../naive-partition.ts';
+import type { NaivePartition } from '../models/naive-partition.ts';
 import type { Random } from '../random.ts';
 import { attempt, type Participant, sleepRandomly, type World } from '../world.ts';
 import { type GroupKind, queueKind, subscriptionKind } from './group-kind.ts';

@@ -5,8 +5,8 @@ import type {
   SchedulePatch,
   ScheduleView,
 } from '../../../router/schedules/schedule-types.ts';
-import type { NaivePartition } from '../naive-partition.ts';
-import { cronPeriods, type NaiveSchedule, scheduledPayload } from '../naive-schedules.ts';
+import type { NaivePartition } from '../models/naive-partition.ts';
+import { cronPeriods, type NaiveSchedule, scheduledPayload } from '../models/naive-schedules.ts';
 import type { Random } from '../random.ts';
 import { attempt, lostCallMs, type Participant, sleepRandomly, type World } from '../world.ts';
 

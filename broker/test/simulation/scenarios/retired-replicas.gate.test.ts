@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { StorageError } from '../../../../storage-adapters/storage-adapter.ts';
-import { backUp } from '../disaster.ts';
+import { backUp } from '../failures/disaster.ts';
 import type { DiskCopy } from '../simulated-disk.ts';
 import type { SimulatedNode } from '../simulated-node.ts';
 import { keepMs, MovedPartition } from './moved-partition.ts';

@@ -1,5 +1,5 @@
 import type { CommandRule } from '../../replication/scenario.ts';
-import { scheduledPayload } from '../naive-schedules.ts';
+import { scheduledPayload } from '../models/naive-schedules.ts';
 import type { Simulation } from '../simulation.ts';
 
 /**

@@ -1,6 +1,6 @@
 import * as assert from 'uvu/assert';
 import { limits } from '../../../../proto/limits.ts';
-import { fillingBytes, mebibyte, smallDiskBytes } from '../full-disks.ts';
+import { fillingBytes, mebibyte, smallDiskBytes } from '../failures/full-disks.ts';
 import type { SimulatedNode } from '../simulated-node.ts';
 import { type Changes, MovedPartition } from './moved-partition.ts';
 import { ScenarioClient } from './scenario-client.ts';

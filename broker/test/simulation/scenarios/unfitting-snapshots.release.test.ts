@@ -2,7 +2,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../../proto/limits.ts';
-import { distortEstimates, mebibyte } from '../full-disks.ts';
+import { distortEstimates, mebibyte } from '../failures/full-disks.ts';
 import type { SimulatedNode } from '../simulated-node.ts';
 import type { Changes } from './moved-partition.ts';
 import { SmallDisks } from './small-disks.ts';

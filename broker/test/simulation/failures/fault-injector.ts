@@ -1,11 +1,11 @@
-import type { InSyncMember } from '../../core/cluster/replica/partition-record.ts';
-import type { ModelCoordinator } from '../replication/model-coordinator.ts';
-import type { ModelNetwork } from '../replication/model-network.ts';
-import type { ModelPeerNetwork, StreamMessage } from './model-peer-network.ts';
-import type { Fault, Profile, StoreLoss } from './profile.ts';
-import type { Random } from './random.ts';
-import type { SimulatedNode } from './simulated-node.ts';
-import type { VirtualTime } from './virtual-time.ts';
+import type { InSyncMember } from '../../../core/cluster/replica/partition-record.ts';
+import type { ModelCoordinator } from '../../replication/model-coordinator.ts';
+import type { ModelNetwork } from '../../replication/model-network.ts';
+import type { ModelPeerNetwork, StreamMessage } from '../model-peer-network.ts';
+import type { Fault, Profile, StoreLoss } from '../profile.ts';
+import type { Random } from '../random.ts';
+import type { SimulatedNode } from '../simulated-node.ts';
+import type { VirtualTime } from '../virtual-time.ts';
 
 export interface FaultTargets {
   readonly profile: Profile;

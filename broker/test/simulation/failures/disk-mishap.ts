@@ -1,7 +1,7 @@
-import type { ModelCoordinator } from '../replication/model-coordinator.ts';
-import type { AuditedCluster } from './checks/audited.ts';
-import type { SimulatedNode } from './simulated-node.ts';
-import type { Participant } from './world.ts';
+import type { ModelCoordinator } from '../../replication/model-coordinator.ts';
+import type { AuditedCluster } from '../checks/audited.ts';
+import type { SimulatedNode } from '../simulated-node.ts';
+import type { Participant } from '../world.ts';
 
 /** A mishap of disks that begins amid the other faults, and outlasts them. */
 export interface DiskMishap extends Participant {

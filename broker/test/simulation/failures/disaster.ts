@@ -1,19 +1,19 @@
-import type { RecoveryPlan } from '../../core/cluster/recovery/plan-recovery.ts';
-import { lostPartitions } from '../../core/cluster/recovery/plan-recovery.ts';
-import { RecoveryRefusal } from '../../core/cluster/recovery/survey-stores.ts';
-import { applyRecoveryPlan, prepareRecovery } from '../../runtime/recovery/recover-cluster.ts';
-import { markAsBackup } from '../../runtime/store/store-metadata.ts';
-import type { ModelCoordinator } from '../replication/model-coordinator.ts';
-import { ModelCoordinatorClient } from '../replication/model-coordinator-client.ts';
-import { type CommittedHistory, describeRow, isSameRow } from './checks/committed-history.ts';
-import type { Ledger } from './checks/ledger.ts';
-import { Survivor } from './clients/survivor.ts';
-import type { Profile } from './profile.ts';
-import type { Random } from './random.ts';
-import type { DiskCopy } from './simulated-disk.ts';
-import { homePath, type SimulatedNode } from './simulated-node.ts';
-import type { VirtualTime } from './virtual-time.ts';
-import type { Participant, World } from './world.ts';
+import type { RecoveryPlan } from '../../../core/cluster/recovery/plan-recovery.ts';
+import { lostPartitions } from '../../../core/cluster/recovery/plan-recovery.ts';
+import { RecoveryRefusal } from '../../../core/cluster/recovery/survey-stores.ts';
+import { applyRecoveryPlan, prepareRecovery } from '../../../runtime/recovery/recover-cluster.ts';
+import { markAsBackup } from '../../../runtime/store/store-metadata.ts';
+import type { ModelCoordinator } from '../../replication/model-coordinator.ts';
+import { ModelCoordinatorClient } from '../../replication/model-coordinator-client.ts';
+import { type CommittedHistory, describeRow, isSameRow } from '../checks/committed-history.ts';
+import type { Ledger } from '../checks/ledger.ts';
+import { Survivor } from '../clients/survivor.ts';
+import type { Profile } from '../profile.ts';
+import type { Random } from '../random.ts';
+import type { DiskCopy } from '../simulated-disk.ts';
+import { homePath, type SimulatedNode } from '../simulated-node.ts';
+import type { VirtualTime } from '../virtual-time.ts';
+import type { Participant, World } from '../world.ts';
 
 export const otherPath = '/chasqi';
 

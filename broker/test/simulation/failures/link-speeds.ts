@@ -1,4 +1,4 @@
-import { instantMs } from './virtual-time.ts';
+import { instantMs } from '../virtual-time.ts';
 
 interface Link {
   readonly bytesPerSecond: number;

@@ -1,8 +1,8 @@
-import { calmProfile } from '../replication/replica-profile.ts';
-import type { Profile } from './profile.ts';
-import type { Random } from './random.ts';
-import type { SimulatedDisk } from './simulated-disk.ts';
-import type { World } from './world.ts';
+import { calmProfile } from '../../replication/replica-profile.ts';
+import type { Profile } from '../profile.ts';
+import type { Random } from '../random.ts';
+import type { SimulatedDisk } from '../simulated-disk.ts';
+import type { World } from '../world.ts';
 
 /** Whether a seed of a cluster has slow disks, and whether they are its only fault. */
 export function slowDisksOf(seed: number): 'alone' | 'among others' | undefined {

@@ -1,10 +1,10 @@
-import { limits } from '../../../proto/limits.ts';
+import { limits } from '../../../../proto/limits.ts';
 import type {
   IEntry,
   IInboxChange,
   IInboxDefined,
   IMessage,
-} from '../../../proto/log/log-messages.ts';
+} from '../../../../proto/log/log-messages.ts';
 import { reachesNaively } from './naive-filter.ts';
 import type { NaivePublished } from './naive-topics.ts';
 import { must } from './naive-violation.ts';

@@ -1,4 +1,4 @@
-import type { AnomalyClass } from './checks/anomaly.ts';
+import type { AnomalyClass } from '../checks/anomaly.ts';
 
 /** Thrown when the log contains an entry that the model forbids. */
 export class NaiveViolation extends Error {

@@ -1,6 +1,6 @@
-import { StorageError } from '../../../storage-adapters/storage-adapter.ts';
-import { ReplicaTrouble } from '../../runtime/store/store-loss.ts';
-import type { SimulatedDisk } from './simulated-disk.ts';
+import { StorageError } from '../../../../storage-adapters/storage-adapter.ts';
+import { ReplicaTrouble } from '../../../runtime/store/store-loss.ts';
+import type { SimulatedDisk } from '../simulated-disk.ts';
 
 export function causeOf(error: Error): string {
   if (error instanceof ReplicaTrouble) {

@@ -10,7 +10,6 @@ import { ClusterChecker } from './checks/cluster-checker.ts';
 import { CommittedHistory } from './checks/committed-history.ts';
 import { Ledger } from './checks/ledger.ts';
 import { TopicLedger } from './checks/topic-ledger.ts';
-import { diskMishapOf, forDiskMishap } from './failures/choose-disk-mishap.ts';
 import { ClientCalls } from './client-calls.ts';
 import { createClients } from './clients/create-clients.ts';
 import { DeadToSetter } from './clients/dead-to-setter.ts';
@@ -22,9 +21,12 @@ import { Postponer } from './clients/postponer.ts';
 import { Retrier } from './clients/retrier.ts';
 import { ScheduleClient } from './clients/schedule-client.ts';
 import { drawClusterProfile } from './cluster-profile.ts';
+import { diskMishapOf, forDiskMishap } from './failures/choose-disk-mishap.ts';
 import { Disaster, otherPath } from './failures/disaster.ts';
 import type { DiskMishap } from './failures/disk-mishap.ts';
 import { FaultInjector } from './failures/fault-injector.ts';
+import { causeOf, isExplained } from './failures/node-failures.ts';
+import { slowDisks, slowDisksOf, withOnlySlowDisks } from './failures/slow-disks.ts';
 import {
   forWrongClocks,
   setClocks,
@@ -32,18 +34,16 @@ import {
   wrongClockMsOf,
 } from './machine-clocks.ts';
 import { ModelPeerNetwork, type StreamMessage } from './model-peer-network.ts';
-import { forMovesUnderLoad, movesUnderLoad, moveUnderLoad } from './moves-under-load.ts';
 import { NaiveCatalog } from './models/naive-catalog.ts';
 import { NaivePartition } from './models/naive-partition.ts';
 import { NaivePermissions } from './models/naive-permissions.ts';
 import { NaiveViolation } from './models/naive-violation.ts';
-import { causeOf, isExplained } from './failures/node-failures.ts';
+import { forMovesUnderLoad, movesUnderLoad, moveUnderLoad } from './moves-under-load.ts';
 import { drawProfile, type Profile } from './profile.ts';
 import { Random } from './random.ts';
 import type { CommittedRow } from './simulated-disk.ts';
 import { homePath, type NodeSurroundings, SimulatedNode } from './simulated-node.ts';
 import type { SimulationOptions, SimulationReport } from './simulation-types.ts';
-import { slowDisks, slowDisksOf, withOnlySlowDisks } from './failures/slow-disks.ts';
 import { Trace } from './trace.ts';
 import { VirtualTime } from './virtual-time.ts';
 import { NameRegister, type Participant, type World } from './world.ts';

@@ -1,9 +1,9 @@
-import type { DiskMishap, StruckCluster } from './disk-mishap.ts';
-import { FullDisks, forFullDisks } from './full-disks.ts';
 import type { Profile } from '../profile.ts';
 import { Random } from '../random.ts';
 import { RunningImage } from '../running-image.ts';
 import type { SimulationOptions } from '../simulation-types.ts';
+import type { DiskMishap, StruckCluster } from './disk-mishap.ts';
+import { FullDisks, forFullDisks } from './full-disks.ts';
 
 function kindOf(seed: number, options: SimulationOptions): SimulationOptions['diskMishap'] {
   const { cluster, change, unique, deadTo, disaster, restores, diskMishap } = options;

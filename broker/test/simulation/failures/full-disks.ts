@@ -1,11 +1,11 @@
 import { limits } from '../../../../proto/limits.ts';
 import { DataPartitionState } from '../../../core/groups/data-partition-state.ts';
-import type { DiskMishap, StruckCluster } from './disk-mishap.ts';
 import type { Profile } from '../profile.ts';
 import type { Random } from '../random.ts';
 import { ScenarioClient } from '../scenarios/scenario-client.ts';
 import type { SimulatedNode } from '../simulated-node.ts';
 import { busyQueueName } from '../world.ts';
+import type { DiskMishap, StruckCluster } from './disk-mishap.ts';
 
 export const mebibyte = 1024 * 1024;
 /** The size of each message that fills a disk. */

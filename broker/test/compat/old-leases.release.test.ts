@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Chasqui } from '../../../tui/client/client.ts';
-import { miscountsIn } from '../faults/cluster/check-counts.ts';
+import { miscountsIn } from '../faults/cluster/checks/check-counts.ts';
 import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { testNodeSettings } from '../rig/with-node.ts';

@@ -13,7 +13,7 @@ import {
 import { untilOnSocket } from '../rig/network/until-on-socket.ts';
 import { longPatienceMs, waitUntil } from '../rig/wait-until.ts';
 import { Random } from '../simulation/random.ts';
-import { miscountsIn } from './cluster/check-counts.ts';
+import { miscountsIn } from './cluster/checks/check-counts.ts';
 import { payloadOf, StormLedger } from './storm-ledger.ts';
 
 type Client = Awaited<ReturnType<typeof connect>>;

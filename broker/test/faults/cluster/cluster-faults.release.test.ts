@@ -4,14 +4,14 @@ import { zookeeperPackages } from '../../rig/cluster/with-zookeeper.ts';
 import { mariadbPackages } from '../../rig/databases/with-mysql.ts';
 import { postgresPackages } from '../../rig/databases/with-postgres.ts';
 import { missingPackage, testUnless } from '../../rig/test-unless.ts';
-import { checkOrder } from './check-order.ts';
+import { checkOrder } from './checks/check-order.ts';
 import { runClusterFaults } from './cluster-faults.ts';
 import { describeReport } from './cluster-report.ts';
-import { databaseKilled } from './database-faults.ts';
-import { emptyDisk } from './disk-faults.ts';
-import { deadNodeReplaced, nodeAdded, nodeReplaced } from './membership-faults.ts';
-import { killLeader, pauseLeaderBriefly } from './process-faults.ts';
-import { stoppedForLong } from './zookeeper-faults.ts';
+import { databaseKilled } from './injectors/database-faults.ts';
+import { emptyDisk } from './injectors/disk-faults.ts';
+import { deadNodeReplaced, nodeAdded, nodeReplaced } from './injectors/membership-faults.ts';
+import { killLeader, pauseLeaderBriefly } from './injectors/process-faults.ts';
+import { stoppedForLong } from './injectors/zookeeper-faults.ts';
 
 keepRealFailureTimers();
 

@@ -6,8 +6,8 @@ import { missingPackage, testUnless } from '../../rig/test-unless.ts';
 import { runClusterFaults } from './cluster-faults.ts';
 import { describeReport } from './cluster-report.ts';
 import type { CutName } from './cuts.ts';
-import { flippedBits } from './disk-faults.ts';
-import { cutLeader } from './network-faults.ts';
+import { flippedBits } from './injectors/disk-faults.ts';
+import { cutLeader } from './injectors/network-faults.ts';
 
 keepRealFailureTimers();
 

@@ -1,6 +1,12 @@
-import { wrongClockAtStart } from './clock-faults.ts';
-import { databaseKilled } from './database-faults.ts';
-import { diskFull, emptyDisk, flippedBits, oldDisk, oldDiskOfController } from './disk-faults.ts';
+import { wrongClockAtStart } from './injectors/clock-faults.ts';
+import { databaseKilled } from './injectors/database-faults.ts';
+import {
+  diskFull,
+  emptyDisk,
+  flippedBits,
+  oldDisk,
+  oldDiskOfController,
+} from './injectors/disk-faults.ts';
 import {
   deadNodeReplaced,
   nodeAdded,
@@ -8,10 +14,16 @@ import {
   nodeEmptied,
   nodeReplaced,
   targetKilled,
-} from './membership-faults.ts';
-import { cutInHalves, cutLeader, cutToRing } from './network-faults.ts';
-import { killAll, killAny, killController, killLeader, pauseLeader } from './process-faults.ts';
-import { slowDisk, slowDiskInBursts } from './slow-disk-faults.ts';
+} from './injectors/membership-faults.ts';
+import { cutInHalves, cutLeader, cutToRing } from './injectors/network-faults.ts';
+import {
+  killAll,
+  killAny,
+  killController,
+  killLeader,
+  pauseLeader,
+} from './injectors/process-faults.ts';
+import { slowDisk, slowDiskInBursts } from './injectors/slow-disk-faults.ts';
 import type { Fault } from './storm.ts';
 import {
   allServersRestarted,
@@ -19,7 +31,7 @@ import {
   quorumLost,
   quorumLostForLong,
   serverPaused,
-} from './zookeeper-faults.ts';
+} from './injectors/zookeeper-faults.ts';
 
 /** A weighted set of faults that are injected one at a time. Different sets run concurrently. */
 export interface Lane {

@@ -1,5 +1,5 @@
 import { waitUntil } from '../../rig/wait-until.ts';
-import type { Anomaly } from './anomaly.ts';
+import type { Anomaly } from './checks/anomaly.ts';
 import {
   oldNodeSuffix,
   type Qos,

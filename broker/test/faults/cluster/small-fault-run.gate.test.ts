@@ -3,7 +3,7 @@ import { keepRealFailureTimers } from '../../rig/cluster/failure-timers.ts';
 import { zookeeperPackages } from '../../rig/cluster/with-zookeeper.ts';
 import { missingPackage, testUnless } from '../../rig/test-unless.ts';
 import { runClusterFaults } from './cluster-faults.ts';
-import { killLeader, pauseLeaderBriefly } from './process-faults.ts';
+import { killLeader, pauseLeaderBriefly } from './injectors/process-faults.ts';
 
 keepRealFailureTimers();
 

@@ -1,6 +1,6 @@
 import { waitUntil } from '../../rig/wait-until.ts';
 import type { Progress } from '../programs/progress.ts';
-import type { Anomaly } from './anomaly.ts';
+import type { Anomaly } from './checks/anomaly.ts';
 import { now } from './cluster-client.ts';
 
 /** Judges the progress of clients in the periods in which a majority of the cluster is healthy. */

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Random } from '../../simulation/random.ts';
-import type { Anomaly } from './anomaly.ts';
+import type { Anomaly } from './checks/anomaly.ts';
 import { now } from './cluster-client.ts';
 import { ClusterMap } from './cluster-map.ts';
 import type { FaultCluster } from './fault-cluster.ts';

@@ -1,7 +1,7 @@
 import { queuePaths, topicPaths } from '../../../../proto/http/paths.ts';
 import { partitionOfQueue } from '../../../../proto/log/partition-hash.ts';
 import { waitUntil, waitWhileFalling } from '../../rig/wait-until.ts';
-import type { Anomaly } from '../cluster/anomaly.ts';
+import type { Anomaly } from '../cluster/checks/anomaly.ts';
 import { type ClusterClient, now } from '../cluster/cluster-client.ts';
 import type { ServedNode } from '../cluster/served-node.ts';
 import { startDevices } from './devices.ts';

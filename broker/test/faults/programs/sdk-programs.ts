@@ -1,5 +1,5 @@
 import { type Chasqui, connect } from '../../../../tui/client/client.ts';
-import type { Anomaly } from '../cluster/anomaly.ts';
+import type { Anomaly } from '../cluster/checks/anomaly.ts';
 import type { ProgramContext } from './program.ts';
 
 /** Workers and senders that use the SDK with its default options. */

@@ -1,10 +1,10 @@
 import { cpSync, readdirSync, readFileSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { resizeDisk } from '../../rig/disks/small-disk.ts';
-import type { Random } from '../../simulation/random.ts';
-import { diskSize } from './fault-cluster.ts';
-import type { ServedNode } from './served-node.ts';
-import type { Fault, Storm } from './storm.ts';
+import { resizeDisk } from '../../../rig/disks/small-disk.ts';
+import type { Random } from '../../../simulation/random.ts';
+import { diskSize } from '../fault-cluster.ts';
+import type { ServedNode } from '../served-node.ts';
+import type { Fault, Storm } from '../storm.ts';
 
 /**
  * Kills a node, damages its data with `change`, and restarts it. First waits until all replicas are

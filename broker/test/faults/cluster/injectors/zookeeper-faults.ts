@@ -1,5 +1,5 @@
-import type { Random } from '../../simulation/random.ts';
-import type { Fault, Storm } from './storm.ts';
+import type { Random } from '../../../simulation/random.ts';
+import type { Fault, Storm } from '../storm.ts';
 
 /** Kills `count` ZooKeeper servers, and restarts them on their data after `ms`. */
 async function withoutServers(

@@ -1,4 +1,4 @@
-import type { Fault } from './storm.ts';
+import type { Fault } from '../storm.ts';
 
 /** Kills a node's database server and restarts it on its synced data. The node must wait for it. */
 export const databaseKilled: Fault = async (storm, random) => {

@@ -5,7 +5,7 @@ import { checkMessages } from './check-messages.ts';
 import { checkOrder } from './check-order.ts';
 import { checkResults } from './check-results.ts';
 import { checkSchedules } from './check-schedules.ts';
-import type { History } from './history.ts';
+import type { History } from '../history.ts';
 
 export interface Verdict {
   readonly anomalies: readonly Anomaly[];

@@ -1,6 +1,6 @@
-import type { Random } from '../../simulation/random.ts';
-import { between, type CutName, cutLinks, cuts, type Link } from './cuts.ts';
-import type { Fault, Storm } from './storm.ts';
+import type { Random } from '../../../simulation/random.ts';
+import { between, type CutName, cutLinks, cuts, type Link } from '../cuts.ts';
+import type { Fault, Storm } from '../storm.ts';
 import { served } from './zookeeper-faults.ts';
 
 const cutMs = (random: Random) =>

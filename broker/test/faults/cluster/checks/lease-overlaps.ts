@@ -1,4 +1,4 @@
-import { type Delivery, type History, leaseOrigin } from './history.ts';
+import { type Delivery, type History, leaseOrigin } from '../history.ts';
 
 export interface LeaseOverlaps {
   /**

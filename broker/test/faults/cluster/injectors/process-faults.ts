@@ -1,6 +1,6 @@
-import type { Random } from '../../simulation/random.ts';
-import type { ServedNode } from './served-node.ts';
-import type { Fault, Storm } from './storm.ts';
+import type { Random } from '../../../simulation/random.ts';
+import type { ServedNode } from '../served-node.ts';
+import type { Fault, Storm } from '../storm.ts';
 
 /** Picks how long a killed node stays down. Sometimes it is back before the cluster notices. */
 const deadMs = (random: Random) =>

@@ -1,11 +1,11 @@
 import { join } from 'node:path';
-import { messagePaths, queuePaths } from '../../../../proto/http/paths.ts';
-import { allowedSkewMs } from '../../../runtime/time/compare-clocks.ts';
-import { missingPackage } from '../../rig/test-unless.ts';
-import { slowly, waitUntil } from '../../rig/wait-until.ts';
-import { WrongClock } from '../../rig/wrong-clock.ts';
-import { now } from './cluster-client.ts';
-import type { Fault, Storm } from './storm.ts';
+import { messagePaths, queuePaths } from '../../../../../proto/http/paths.ts';
+import { allowedSkewMs } from '../../../../runtime/time/compare-clocks.ts';
+import { missingPackage } from '../../../rig/test-unless.ts';
+import { slowly, waitUntil } from '../../../rig/wait-until.ts';
+import { WrongClock } from '../../../rig/wrong-clock.ts';
+import { now } from '../cluster-client.ts';
+import type { Fault, Storm } from '../storm.ts';
 
 /** The error of the clock. Access tokens last longer, so the clients stay logged in. */
 const wrongMs = 600_000;

@@ -1,10 +1,10 @@
-import { slowStoreSettings } from '../../../core/cluster/replica/slow-store-detector.ts';
-import { FlapDetector } from '../../rig/cluster/flap-detector.ts';
-import type { SlowDisk } from '../../rig/disks/slow-disk.ts';
-import { waitUntil } from '../../rig/wait-until.ts';
-import type { Random } from '../../simulation/random.ts';
-import { now } from './cluster-client.ts';
-import type { Fault, Storm } from './storm.ts';
+import { slowStoreSettings } from '../../../../core/cluster/replica/slow-store-detector.ts';
+import { FlapDetector } from '../../../rig/cluster/flap-detector.ts';
+import type { SlowDisk } from '../../../rig/disks/slow-disk.ts';
+import { waitUntil } from '../../../rig/wait-until.ts';
+import type { Random } from '../../../simulation/random.ts';
+import { now } from '../cluster-client.ts';
+import type { Fault, Storm } from '../storm.ts';
 
 const pollMs = 300;
 

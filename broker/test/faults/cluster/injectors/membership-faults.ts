@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { waitUntil } from '../../rig/wait-until.ts';
-import type { Random } from '../../simulation/random.ts';
-import { keepMovedReplicasMs } from './fault-cluster.ts';
-import type { ServedNode } from './served-node.ts';
-import type { Fault, Storm } from './storm.ts';
+import { waitUntil } from '../../../rig/wait-until.ts';
+import type { Random } from '../../../simulation/random.ts';
+import { keepMovedReplicasMs } from '../fault-cluster.ts';
+import type { ServedNode } from '../served-node.ts';
+import type { Fault, Storm } from '../storm.ts';
 
 const againMs = 500;
 /** Moving a node's replicas takes at least a minute, and other faults hold it up. */

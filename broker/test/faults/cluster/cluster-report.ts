@@ -1,7 +1,7 @@
 import { describeSends } from '../../rig/neighbour.ts';
 import { type AnomalyKind, anomalyKinds } from './checks/anomaly.ts';
-import type { FaultReport } from './cluster-faults.ts';
 import { leaseOverlaps } from './checks/lease-overlaps.ts';
+import type { FaultReport } from './cluster-faults.ts';
 import { statsOf } from './outages.ts';
 import type { StallWatch } from './stall-watch.ts';
 

@@ -24,7 +24,6 @@ import {
   pauseLeader,
 } from './injectors/process-faults.ts';
 import { slowDisk, slowDiskInBursts } from './injectors/slow-disk-faults.ts';
-import type { Fault } from './storm.ts';
 import {
   allServersRestarted,
   oneServerDown,
@@ -32,6 +31,7 @@ import {
   quorumLostForLong,
   serverPaused,
 } from './injectors/zookeeper-faults.ts';
+import type { Fault } from './storm.ts';
 
 /** A weighted set of faults that are injected one at a time. Different sets run concurrently. */
 export interface Lane {

@@ -1,8 +1,8 @@
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { FinalCounts, History } from '../history.ts';
 import type { Anomaly } from './anomaly.ts';
 import { waitingOf } from './check-messages.ts';
-import type { FinalCounts, History } from '../history.ts';
 
 /**
  * Checks that the final message counts add up, agree between nodes, and match the deliveries that

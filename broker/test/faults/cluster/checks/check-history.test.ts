@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { withTemporaryDirectory } from '../../../rig/temporary-directory.ts';
+import { type Counts, type Delivery, History, type Send, type Settlement } from '../history.ts';
 import { loggedMiscounts } from './check-counts.ts';
 import { checkHistory } from './check-history.ts';
-import { type Counts, type Delivery, History, type Send, type Settlement } from '../history.ts';
 import { leaseOverlaps } from './lease-overlaps.ts';
 
 const nothing: Counts = {

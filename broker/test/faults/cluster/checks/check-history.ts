@@ -1,3 +1,4 @@
+import type { History } from '../history.ts';
 import type { Anomaly } from './anomaly.ts';
 import { checkCounts } from './check-counts.ts';
 import { checkLeases } from './check-leases.ts';
@@ -5,7 +6,6 @@ import { checkMessages } from './check-messages.ts';
 import { checkOrder } from './check-order.ts';
 import { checkResults } from './check-results.ts';
 import { checkSchedules } from './check-schedules.ts';
-import type { History } from '../history.ts';
 
 export interface Verdict {
   readonly anomalies: readonly Anomaly[];

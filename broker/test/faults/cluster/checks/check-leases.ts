@@ -1,5 +1,5 @@
-import type { Anomaly } from './anomaly.ts';
 import { type Delivery, type History, leaseOrigin, type Settlement } from '../history.ts';
+import type { Anomaly } from './anomaly.ts';
 
 /**
  * Checks for overlapping leases, redelivery after an ack, double acks, and deposed leaders that

@@ -1,5 +1,5 @@
-import type { Anomaly } from './anomaly.ts';
 import type { Counts, Delivery, History, Send } from '../history.ts';
+import type { Anomaly } from './anomaly.ts';
 
 /**
  * Finds messages that were lost, duplicated, permanently refused, or delivered without being sent.

@@ -1,5 +1,5 @@
-import type { Anomaly } from './anomaly.ts';
 import { type Delivery, type FailedReceive, type History, leaseOrigin } from '../history.ts';
+import type { Anomaly } from './anomaly.ts';
 
 /**
  * How long a node may keep serving an abandoned receive call. Longer than the consumers' long poll.

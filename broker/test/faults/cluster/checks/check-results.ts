@@ -1,5 +1,5 @@
-import type { Anomaly } from './anomaly.ts';
 import type { History } from '../history.ts';
+import type { Anomaly } from './anomaly.ts';
 
 /**
  * Checks that each result is the lease token of the ack that counted, and that it never changes.

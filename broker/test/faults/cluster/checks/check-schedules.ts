@@ -1,6 +1,6 @@
 import { limits } from '../../../../../proto/limits.ts';
-import type { Anomaly } from './anomaly.ts';
 import type { History, ScheduleOutcome } from '../history.ts';
+import type { Anomaly } from './anomaly.ts';
 
 /**
  * The most by which a message's time may differ from the time at which the leader planned its run.

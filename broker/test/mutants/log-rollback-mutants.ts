@@ -73,7 +73,7 @@ export const logRollbackMutants: readonly Mutant[] = [
   {
     name: 'going back: the dedup ids of queue move repeat',
     find: '`moved-${id}-${publishedAt}`',
-    file: 'moved-messages',
+    file: 'moved-message-fields',
     replace: '`moved-${id}`',
     killer: { matrixColumn: 'revival' },
   },

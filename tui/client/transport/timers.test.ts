@@ -32,10 +32,10 @@ test('a call that may take 30 days waits for its response', async () => {
 });
 
 test('a combined signal keeps its sources through a garbage collection', async () => {
-  const program = `const { eitherSignal, nextTurn } = await import('${import.meta.resolve('./timers.js')}');
+  const program = `const { eitherSignal, nextTick } = await import('${import.meta.resolve('./timers.js')}');
     const source = new WeakRef(new AbortController().signal);
     globalThis.either = eitherSignal(source.deref(), new AbortController().signal);
-    await nextTurn();
+    await nextTick();
     gc();
     console.log(source.deref() ? 'kept' : 'collected');`;
   assert.is(

@@ -98,7 +98,7 @@ async function finishPendingWork(): Promise<void> {
 const stepMs = 1_000;
 const minute = 60_000;
 const hang = { error: webhookTimeoutText, wasConnected: true };
-const reset = { error: 'connection closed without a response', wasConnected: true };
+const reset = { error: 'connection closed without an answer', wasConnected: true };
 const times = (count: number, text: string) => new Array<string>(count).fill(text);
 
 type Counts = Record<'acked' | 'dead', number>;

@@ -63,7 +63,7 @@ test('the lease time is the timeout of a request', () =>
     rig.clock.tick(1);
     await waitUntil('the other message is dead', async () => (await countsOf(rig)).dead === 1);
     const { items } = await rig.router.queues.browse(ana, 'q', { state: 'dead', limit: 1 });
-    assert.match(JSON.stringify(items), 'request timed out');
+    assert.match(JSON.stringify(items), 'no answer in time');
     await webhooks.close();
   }));
 

@@ -56,7 +56,7 @@ test('a failed message waits for its retry delay, or for Retry-After if that is 
 });
 
 test('a message that keeps failing uses its attempts, the next ones are spared once, and five mean an outage', () => {
-  const timeout = { error: 'request timed out', wasConnected: true };
+  const timeout = { error: 'no answer in time', wasConnected: true };
   for (const response of [
     { status: 500 },
     { status: 401 },

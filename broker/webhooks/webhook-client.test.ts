@@ -90,7 +90,7 @@ test('a request without a response ends at its timeout', () =>
   withTarget(async (target) => {
     const { world, post } = clientAllowing('127.0.0.1');
     target.respond = () => void world.timeOut();
-    assert.equal(await post(target.url), { error: 'request timed out', wasConnected: true });
+    assert.equal(await post(target.url), { error: 'no answer in time', wasConnected: true });
   }));
 
 test('an endless response is cut off, and its status counts', () =>
@@ -115,7 +115,7 @@ test('a request is repeated once if the target closes a connection that was kept
     assert.equal(await post(target.url), { status: 200, retryAfter: undefined });
     target.respond = ({ response }) => void response.destroy();
     assert.equal(await post(target.url), {
-      error: 'connection closed without a response',
+      error: 'connection closed without an answer',
       wasConnected: true,
     });
     assert.is(target.requests.length, 5);

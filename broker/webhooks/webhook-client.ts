@@ -50,7 +50,7 @@ const errorTexts: Readonly<Record<string, string>> = {
   TIMEOUT: webhookTimeoutText,
   ENOTFOUND: 'its name is not in DNS',
   ECONNREFUSED: 'connection refused',
-  ECONNRESET: 'connection closed without a response',
+  ECONNRESET: 'connection closed without an answer',
 };
 
 const isOutOfFiles = (code?: string) => code === 'EMFILE' || code === 'ENFILE';

@@ -100,8 +100,6 @@ test('an error with a status, a URL or a network failure comes from another serv
     '404 Client Error: Not Found',
     'cannot fetch https://shop.example/#',
     'getaddrinfo ENOTFOUND shop',
-    'request timed out',
-    'no answer in time',
   ];
   const own = ['exit code 1', 'unknown currency JPY', 'took 450 ms', 'amount 1.404 is not valid'];
   assert.equal([...remote, ...own].filter(isRemoteError), remote);

@@ -35,7 +35,6 @@ const status = String.raw`${codeWithoutUnit}|${protocolWord} \d{3}(?= errors)|\b
 
 const statusOrVariable = new RegExp(`${status}|(${url}|${mailAddress}|${host}|${ids})`, 'gi');
 
-// Nodes before 0.9.0 stored a webhook's timeout as `no answer in time`.
 const remoteWords = String.raw`\b(?:E(?:CONN[A-Z]+|NOTFOUND|AI_AGAIN|TIMEDOUT|HOSTUNREACH)|connection (?:refused|reset)|timed out|no answer in time|bad gateway)\b`;
 const remote = new RegExp(
   String.raw`(?<![\w.])[45]\d\d\b(?! ${unit}|\.\d)|${remoteWords}|${url}`,

@@ -3,7 +3,7 @@
 import type { WebhookStop } from './groups/group-health.ts';
 
 /** The error of a webhook's request that has timed out. */
-export const webhookTimeoutText = 'request timed out';
+export const webhookTimeoutText = 'no answer in time';
 
 const reasonWords = new Map([
   ['attempts_exhausted', 'no attempts left'],

@@ -19,8 +19,9 @@ const notUnique: RefusedOutcome = {
 };
 const notOwn: RefusedOutcome = {
   refused: 'forbidden',
+  // Programs written against 0.7.0 match the words "right admin".
   detail:
-    'Another user sent the message with this dedup id. Replacing it needs the admin permission.',
+    'Another user sent the message with this dedup id. Replacing it needs the right admin permission.',
 };
 const tooManyIds: RefusedOutcome = {
   refused: 'limit_reached',

@@ -108,7 +108,7 @@ test('a survey that fails keeps the trouble, is counted, and is logged once with
     await q.pass(5_000);
     assert.equal(await troubleOf(rig), [true, 'no_consumers']);
     assert.equal([examiner.failures.count, examiner.surveyAgeMs, logged.length], [2, 10_000, 1]);
-    assert.match(JSON.stringify(logged), /RangeError.*trouble-figures\.gate/);
+    assert.match(JSON.stringify(logged), /RangeError.*unhealthy-group-metrics\.gate/);
     assert.not.match(JSON.stringify(logged), 'wonka');
   }));
 

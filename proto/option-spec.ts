@@ -85,8 +85,8 @@ export type OptionSpec = OptionBase &
   );
 
 /**
- * Options by their name in REST and the SDK. The flag is that name without its unit: `dedupWindowMs`
- * is `--dedup-window`.
+ * Options by their name in REST and the SDK. The flag is that name without its unit:
+ * `dedupWindowMs` is `--dedup-window`.
  */
 export type OptionTable = Readonly<Record<string, OptionSpec>>;
 

@@ -129,7 +129,8 @@ async function restoreFile(
     await copyStoppedSqlite(backup, draft, { ...inStep('restoring', options), edit });
     giveToOwner(directory, [draft]);
 
-    // The old write-ahead log goes with its database. SQLite would otherwise apply it to the backup.
+    // The old write-ahead log goes with its database. SQLite would otherwise apply it to the
+    // backup.
     const before = beginSwap(path, options.now);
     const hadFiles = renameDatabase(path, before) || existsSync(before);
     await forgetOldStore(options.data);
@@ -227,7 +228,9 @@ async function prepareDatabase(
   return before;
 }
 
-/** Deletes the drafts of killed restores. Those of release 0.8.0 have no lock file to find them by. */
+/**
+ * Deletes the drafts of killed restores. Those of release 0.8.0 have no lock file to find them by.
+ */
 function removeKilledDrafts(data: string): void {
   const drafts = readdirSync(data).filter((name) =>
     /^chasqui\.db\.before-.*\.unfinished$/.test(name),

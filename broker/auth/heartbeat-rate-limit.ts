@@ -7,7 +7,9 @@
 import { limits } from '../../proto/limits.ts';
 import { KeyedRateLimiter } from './keyed-rate-limiter.ts';
 
-/** A call that does not count towards its user's rate limit yet. Only the first count has effect. */
+/**
+ * A call that does not count towards its user's rate limit yet. Only the first count has effect.
+ */
 export interface UncountedCall {
   /** Counts the call like any other. Throws `too_many_requests`. */
   count(): void;

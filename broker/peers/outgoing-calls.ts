@@ -100,8 +100,8 @@ class PeerChannel {
   }
 
   /**
-   * Returns the connection's call stream if the peer has accepted it, and opens one if there is none.
-   * Each connection asks anew, because the peer may have restarted as another release.
+   * Returns the connection's call stream if the peer has accepted it, and opens one if there is
+   * none. Each connection asks anew, because the peer may have restarted as another release.
    */
   callStream(): CallerStream | undefined {
     const client = this.connected;
@@ -145,7 +145,8 @@ class PeerChannel {
     this.discard();
     const client = new Client(address, credentials.channelTo(node), {
       ...clientOptions(settings),
-      // gRPC would accept a megabyte ahead of the connection, and no small call could overtake that.
+      // gRPC would accept a megabyte ahead of the connection, and no small call could overtake
+      // that.
       'grpc.per_rpc_retry_buffer_size': 0,
     });
     this.#client = client;

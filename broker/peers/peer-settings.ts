@@ -49,8 +49,8 @@ export const peerSettings = {
   pieceBytesMax: 256 * 1024,
   /**
    * The same size on any other link. Each part counts as a heartbeat, so a slow link is not taken
-   * for a dead one. A part must pass well within the heartbeats' timeout, also while the connections
-   * to several peers compete for the link.
+   * for a dead one. A part must pass well within the heartbeats' timeout, also while the
+   * connections to several peers compete for the link.
    */
   partBytesMin: 16 * 1024,
   /**

@@ -119,7 +119,9 @@ export interface Router {
   copy(actor: Actor, queue: string, request: CopyRequest): Promise<CopyResult[]>;
   cancelJob(actor: Actor, queue: string, dedupId: string): Promise<CancelResult>;
   explainRoute(actor: Actor, query: ExplainQuery): Promise<RouteExplanation>;
-  /** Returns the definition of a queue, subscription or topic, also while its partitions are down. */
+  /**
+   * Returns the definition of a queue, subscription or topic, also while its partitions are down.
+   */
   definition(actor: Actor, kind: ResourceKind, name: string): Promise<DefinitionView>;
   /** Counts the messages that new options of a queue, subscription or topic would delete. */
   previewChange(actor: Actor, change: OptionChange): Promise<UpdatePreview>;

@@ -4,7 +4,9 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { yieldToNewConnections } from './yield-to-new-connections.ts';
 
-/** Opens `count` connections at once. Returns how many are accepted before the waiting work runs. */
+/**
+ * Opens `count` connections at once. Returns how many are accepted before the waiting work runs.
+ */
 async function acceptedFirst(count: number): Promise<number> {
   let accepted = 0;
   await using server = createServer((socket) => {

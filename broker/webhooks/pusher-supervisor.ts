@@ -55,8 +55,8 @@ export class PusherSupervisor {
   /** The catalog offset up to which `#records` is current. */
   #readUpTo: number | undefined;
   /**
-   * For each partition at the last assignment of pushers: the result of `#leaderOf`, or else whether
-   * it lacked a leader. Undefined forces a new assignment.
+   * For each partition at the last assignment of pushers: the result of `#leaderOf`, or else
+   * whether it lacked a leader. Undefined forces a new assignment.
    */
   #leaders: readonly unknown[] | undefined;
 
@@ -180,7 +180,10 @@ export class PusherSupervisor {
     return runner?.isServing && !runtime.connectivity.isCutOff ? runner.machine : undefined;
   }
 
-  /** The partition whose leader runs the pusher: the one that the id picks, or the next with a leader. */
+  /**
+   * The partition whose leader runs the pusher: the one that the id picks, or the next with a
+   * leader.
+   */
   #homeOf(record: GroupRecord): PartitionPort | undefined {
     const ports = this.#ports.ofRecord(record);
     const first = record.id % ports.length;

@@ -5,7 +5,9 @@ import { Entry, type IEntry, Message } from './log-messages.ts';
 // The numbers of the field `message` of an entry, and of the field `payload` of a message.
 const messageField = 3;
 const payloadField = 2;
-/** The fields `group_defined`, with a webhook's secret and headers, and `dedup_rule`, with a key. */
+/**
+ * The fields `group_defined`, with a webhook's secret and headers, and `dedup_rule`, with a key.
+ */
 const secretFields = [10, 39];
 // The protobuf tags of the fields `timestamp` and `message` of an entry.
 const timestampTag = 1 << 3;

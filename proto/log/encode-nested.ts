@@ -1,5 +1,5 @@
-// Encodes protobuf messages around large bytes with a single copy. protobufjs learns the length of a
-// nested message only after writing it, and then moves all its bytes, once for each level.
+// Encodes protobuf messages around large bytes with a single copy. protobufjs learns the length of
+// a nested message only after writing it, and then moves all its bytes, once for each level.
 import { sumOf } from '../shared/sum.ts';
 
 /** A protobuf field of bytes or of a nested message. */

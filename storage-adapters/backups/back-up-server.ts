@@ -31,7 +31,9 @@ export interface ServerSpace {
   readonly disk: (StoreDisk & { readonly hasBinaryLog: boolean }) | undefined;
 }
 
-/** Runs `body` with a session on the primary server. Converts the server's errors to StorageErrors. */
+/**
+ * Runs `body` with a session on the primary server. Converts the server's errors to StorageErrors.
+ */
 export async function withSession<T>(
   server: DatabaseServer,
   body: (connection: ServerConnection) => Promise<T>,

@@ -16,8 +16,8 @@ export function insertionOf(table: string, columns: readonly string[]): string {
 }
 
 /**
- * The tables of a new SQLite file, which get the rows of a database server. Both kinds of store have
- * the same tables. The rows are copied with their checksums, and are not checked.
+ * The tables of a new SQLite file, which get the rows of a database server. Both kinds of store
+ * have the same tables. The rows are copied with their checksums, and are not checked.
  */
 export class BackupTableWriter implements Disposable {
   readonly #database: Connection;

@@ -5,8 +5,8 @@ import { migrateStore } from '../migrate-store.ts';
 import { createTables, type TableReplacement } from './table-replacement.ts';
 
 /**
- * Statements that change nothing, but test the privileges of a restore on a table. The server checks
- * those first, also for a missing table or column. A rename needs CREATE, ALTER, DROP and
+ * Statements that change nothing, but test the privileges of a restore on a table. The server
+ * checks those first, also for a missing table or column. A rename needs CREATE, ALTER, DROP and
  * INSERT. Like a drop, it waits for open transactions. It then fails because its target exists.
  */
 const probesOf = (table: string) => [

@@ -5,9 +5,9 @@
 // space.
 //
 // So the store owns some space in advance: a file of up to 8 MiB beside the database
-// (`sqlite-disk-reserve.ts`). It gives this reserve back to the disk in small steps, because the other
-// program may take each freed byte. New entries get only half of it. The other half is for starts,
-// and for the deletions that free the disk.
+// (`sqlite-disk-reserve.ts`). It gives this reserve back to the disk in small steps, because the
+// other program may take each freed byte. New entries get only half of it. The other half is for
+// starts, and for the deletions that free the disk.
 //
 // A reserve alone would be wasted, though. Every write goes to the write-ahead log first, also a
 // purge. SQLite later copies the log into the database file, which grows by the new pages, and only

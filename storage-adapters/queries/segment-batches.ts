@@ -5,9 +5,9 @@
 // leave it out cheaply: InnoDB reads a whole blob to find its length.
 //
 // The solution. A read first selects the heads of the segments, which give the length of each body.
-// A segment has at most 4,000 bytes or a single entry, so its heads never exceed 4,000 bytes. A limit
-// on their rows is therefore a limit on the bytes. The read then selects the whole segments by key,
-// in batches of a known size.
+// A segment has at most 4,000 bytes or a single entry, so its heads never exceed 4,000 bytes. A
+// limit on their rows is therefore a limit on the bytes. The read then selects the whole segments
+// by key, in batches of a known size.
 import { countBefore } from '../../proto/shared/binary-search.ts';
 import { sql } from '../generated/sql.ts';
 import { type StoredHeads, type StoredSegment, segmentBytesOf } from '../log-segment.ts';
@@ -60,8 +60,8 @@ export class HeadsPrefetcher {
   }
 
   /**
-   * Returns the heads of the segment that contains `offset`, or of the next one. Call it with wanted
-   * offsets, in ascending order.
+   * Returns the heads of the segment that contains `offset`, or of the next one. Call it with
+   * wanted offsets, in ascending order.
    */
   *reaching(offset: number): Query<StoredHeads | undefined> {
     while (this.#next < this.#fetched.length && this.#fetched[this.#next]!.lastOffset < offset) {

@@ -124,8 +124,9 @@ const headColumns = {
 const segmentsFrom = (from: number) => rowsOf('log_segments').where('last_offset', '>=', from);
 
 /**
- * The heads' checksum of a segment with several entries, otherwise null. The column follows `bodies`,
- * so SQLite walks all pages of a large message to reach it. A single entry is deleted by its key.
+ * The heads' checksum of a segment with several entries, otherwise null. The column follows
+ * `bodies`, so SQLite walks all pages of a large message to reach it. A single entry is deleted by
+ * its key.
  */
 const crcOfSeveral = db.raw('case when ?? <> ?? then ?? end', [
   'first_offset',

@@ -19,7 +19,8 @@ test('the browser entry loads only our own files, and uses nothing of Node.js', 
         offences.push(`${file} imports ${specifier}`);
       }
     }
-    // Use these through `globalThis`, with a way to do without. proto/shared/bytes.ts replaces Buffer.
+    // Use these through `globalThis`, with a way to do without. proto/shared/bytes.ts replaces
+    // Buffer.
     for (const [use] of code.matchAll(
       /(?<![\w.])(?:Buffer\b|process\.\w+|(?:set|clear)Immediate\b)|\.unref\(/g,
     )) {

@@ -468,10 +468,10 @@ export class Chasqui implements AsyncDisposable {
 
   /**
    * Stops receiving, releases unsettled messages, waits for handlers, sends, cancels and
-   * settlements, and disconnects. Inside a handler, it only starts these steps and resolves at once,
-   * because it would otherwise wait for that handler. It also waits for `onDone` and `onDead`,
-   * except the one that called it. From now on, a `request` or a `send` with `wait` has at most the
-   * client's `timeoutMs` to be stored.
+   * settlements, and disconnects. Inside a handler, it only starts these steps and resolves at
+   * once, because it would otherwise wait for that handler. It also waits for `onDone` and
+   * `onDead`, except the one that called it. From now on, a `request` or a `send` with `wait` has
+   * at most the client's `timeoutMs` to be stored.
    */
   close(): Promise<void> {
     RunningCallbacks.forgetCallerOf(this.#closing.signal);

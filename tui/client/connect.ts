@@ -72,7 +72,9 @@ export async function connect(options: ConnectOptions = {}): Promise<Chasqui> {
   return createClient(origin, undiciPools(origin.ca, transport), options);
 }
 
-/** Creates a client for a context's addresses, without its tokens. The context need not be saved. */
+/**
+ * Creates a client for a context's addresses, without its tokens. The context need not be saved.
+ */
 export function connectWithoutLogin(
   context: SavedContext,
   options: ClientOptions,

@@ -49,7 +49,9 @@ export interface ListWindow<Item> {
   /** The index of this page's first item in the whole list of search results. */
   readonly start: number;
   readonly total: number;
-  /** The items that the user may not see, whatever the search. Undefined if the list hides nothing. */
+  /**
+   * The items that the user may not see, whatever the search. Undefined if the list hides nothing.
+   */
   readonly hidden?: HiddenCount | undefined;
 }
 

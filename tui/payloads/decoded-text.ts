@@ -18,7 +18,9 @@ const hexBytesMax = 32;
 /** The most characters of a decoded payload in a row. A table keeps hundreds of rows in memory. */
 const rowLengthMax = 64 * 1024;
 
-/** A decoded payload after its label: `[CBOR] {"id":1}`. Undefined if there is nothing to decode. */
+/**
+ * A decoded payload after its label: `[CBOR] {"id":1}`. Undefined if there is nothing to decode.
+ */
 export function decodedText(message: MessageJson, choice: DecodingChoice = {}): string | undefined {
   if (message.payloadBase64 === undefined) {
     return undefined;

@@ -1,4 +1,5 @@
-// The steps of two ordinary users' day in the terminal UI. They do not depend on where the broker runs.
+// The steps of two ordinary users' day in the terminal UI. They do not depend on where the broker
+// runs.
 import * as assert from 'uvu/assert';
 import type { SimulatedUser } from './simulated-user.ts';
 

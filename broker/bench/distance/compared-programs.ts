@@ -82,7 +82,9 @@ export interface Side {
   readonly durability?: BenchBroker['durability'];
 }
 
-/** A program to start. A `node` is Chasqui, a `library` has jobs too, and an `insert` only sends. */
+/**
+ * A program to start. A `node` is Chasqui, a `library` has jobs too, and an `insert` only sends.
+ */
 export interface Program {
   readonly name: string;
   readonly kind: 'node' | 'library' | 'insert';

@@ -36,7 +36,9 @@ export class Results {
     this.#measured.push(...measurements.map((measurement) => ({ ...cell, ...measurement })));
   }
 
-  /** Returns the table. Below the programs of each title are the ratios of this checkout to them. */
+  /**
+   * Returns the table. Below the programs of each title are the ratios of this checkout to them.
+   */
   table(stores: readonly Store[]): string[][] {
     const table = new ResultTable(undefined);
     const groups = Map.groupBy(this.#measured, ({ title, unit }) => `${title}: ${unit}`);

@@ -115,7 +115,9 @@ function waitForShrinking(bytes: () => number): Promise<number> {
   });
 }
 
-/** Waits until `isBusy` has been false for a while. Resolves with the time when it was last true. */
+/**
+ * Waits until `isBusy` has been false for a while. Resolves with the time when it was last true.
+ */
 async function waitForQuiet(what: string, isBusy: () => Promise<boolean>): Promise<number> {
   let busyAt = Date.now();
   const isQuiet = async () => {

@@ -74,7 +74,9 @@ export const keptIdsCutOf = ({ at, keptMs, isLowOnSpace }: IEarlyTrim): KeptIdsC
   isLowOnSpace: isLowOnSpace ?? false,
 });
 
-/** The kept ids of a partition's queues, in the order of their acks. Part of the replicated state. */
+/**
+ * The kept ids of a partition's queues, in the order of their acks. Part of the replicated state.
+ */
 export class KeptIds extends CheckpointBlocks {
   count = 0;
   /** The tables by queue id. Invariant: none is empty. */

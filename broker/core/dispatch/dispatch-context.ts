@@ -27,7 +27,7 @@ export interface DispatchContext extends LeaseContext {
 export type DispatchAction =
   /** Reads message offsets from the stored index. */
   | { readonly type: 'scan'; readonly from: number }
-  /** Reads the log entries at ascending offsets. `inOrder` hints that reading ahead will pay off. */
+  /** Reads the log entries at ascending offsets. `inOrder` hints that reading ahead pays off. */
   | {
       readonly type: 'read';
       readonly offsets: readonly number[];

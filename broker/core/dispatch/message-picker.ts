@@ -39,8 +39,8 @@ const inAnyOrder = (choices: ChosenMessage[]): PickResult | undefined =>
 /**
  * Picks the messages of a group that its waiting consumers get next. Each pick narrows the choice
  * in four stages: to one audience of a `$share` group, to the postponed messages that their rules
- * admit, to the retries that the consumers want, and then by priority, key and age. A picked message
- * is not picked again, unless it is put back.
+ * admit, to the retries that the consumers want, and then by priority, key and age. A picked
+ * message is not picked again, unless it is put back.
  */
 export class MessagePicker {
   readonly #served: Served;
@@ -407,7 +407,9 @@ export class MessagePicker {
     return this.#group.isWaitingInOrder(offset) || returned.has(offset);
   }
 
-  /** Whether delivery must pass over a message, because it is withheld or its rule keeps it back. */
+  /**
+   * Whether delivery must pass over a message, because it is withheld or its rule keeps it back.
+   */
   isKept(offset: number): boolean {
     return (
       this.#isWithheld(offset) || (isStaged(this.#group, offset) && !this.#gate?.admits(offset))
@@ -415,8 +417,8 @@ export class MessagePicker {
   }
 
   /**
-   * Whether a message is taken, or waits for its own cancelled run. Delivery forgets such a message,
-   * so the code that ends this state must put it back.
+   * Whether a message is taken, or waits for its own cancelled run. Delivery forgets such a
+   * message, so the code that ends this state must put it back.
    */
   #isWithheld(offset: number): boolean {
     return this.#served.isTaken(offset) || this.#served.leases.awaitsCancelledRun(offset);

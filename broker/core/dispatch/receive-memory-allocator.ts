@@ -166,7 +166,9 @@ function bytesBetween(sizes: readonly number[], from: number, to: number): numbe
   return sum;
 }
 
-/** The number of messages from index `from` on that fit into the reservation. Not all of them fit. */
+/**
+ * The number of messages from index `from` on that fit into the reservation. Not all of them fit.
+ */
 function countWithin(sizes: readonly number[], from: number, freeBytes: number): number {
   let count = 0;
   for (

@@ -18,7 +18,9 @@ export interface StatePart {
  * entry: the leader decides, and the entry states the outcome.
  */
 export interface StateMachine {
-  /** An estimate of the bytes of the entries that a snapshot must contain. Absent if it has none. */
+  /**
+   * An estimate of the bytes of the entries that a snapshot must contain. Absent if it has none.
+   */
   readonly retainedBytes?: number;
   /** An upper estimate of the same bytes. */
   readonly retainedBytesMax?: number;

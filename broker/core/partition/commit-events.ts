@@ -29,7 +29,9 @@ export abstract class CommitListener {
   onOffered?(group: DeliveryGroup, offsets: readonly number[]): void;
   /** Messages are ready after a failure, a delay or a redrive. `onOffered` comes first. */
   onRequeued?(group: DeliveryGroup, offsets: readonly number[]): void;
-  /** The state machine has ignored an entry that settles or returns messages (`miscount-repair.ts`). */
+  /**
+   * The state machine has ignored an entry that settles or returns messages (`miscount-repair.ts`).
+   */
   onIgnored?(group: DeliveryGroup): void;
   /** A group's rule of postponement was set or ended. */
   onRuleChanged?(group: number): void;

@@ -424,7 +424,9 @@ export type ReplyValue =
       readonly type: 'received';
       readonly grants: readonly LeaseGrant[];
       readonly neededBytes?: number;
-      /** The due messages that are left without a lease. Only for a watched group of another node. */
+      /**
+       * The due messages that are left without a lease. Only for a watched group of another node.
+       */
       readonly backlog?: number;
     }
   | { readonly type: 'settled'; readonly outcomes: readonly SettleOutcome[] }

@@ -27,7 +27,9 @@ export class KeyExpiryTimes {
     this.#group = group;
   }
 
-  /** The earliest expiry among a message and those that it blocks. It may omit the message's own. */
+  /**
+   * The earliest expiry among a message and those that it blocks. It may omit the message's own.
+   */
   earliestFrom(offset: number, now: number): number {
     const mayExpire = this.#rows.count > 0 || !this.#group.expiries.isEmpty;
     const message = mayExpire ? this.#inLine(offset) : undefined;

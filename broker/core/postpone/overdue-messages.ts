@@ -52,7 +52,9 @@ function dueMatches({ earliest, sliceMax }: LeaderContext, group: DeliveryGroup,
   });
 }
 
-/** Calls `visit` for each message that can expire under a rule with conditions, while it is true. */
+/**
+ * Calls `visit` for each message that can expire under a rule with conditions, while it is true.
+ */
 function visitExpiring(group: DeliveryGroup, visit: (offset: number, dueAt: number) => boolean) {
   for (const { id } of group.rules.filter(hasConditions)) {
     for (const set of [group.returned, group.scheduled]) {

@@ -72,9 +72,11 @@ class RunningRule {
  *    test the messages that it reads. Delivery tests each message that it is about to lease, and so
  *    no match gets through. A sweep runs ahead in large batches, so that the counts are true and
  *    delivery seldom meets a match. Neither stores its position: a new leader sweeps again.
- * 2. Staging (`postponed-message-stager.ts`). A postponed message is a scheduled one with a flag, and only an entry
- *    can bring it back. No receive should wait for that, so the next few hundred are staged.
- * 3. The gate (`postpone/admission-gate.ts`) lets a staged message through if the conditions are met.
+ * 2. Staging (`postponed-message-stager.ts`). A postponed message is a scheduled one with a flag,
+ *    and only an entry can bring it back. No receive should wait for that, so the next few hundred
+ *    are staged.
+ * 3. The gate (`postpone/admission-gate.ts`) lets a staged message through if the conditions are
+ *    met.
  *
  * A match also has a due time, so that it does not expire (`overdue-messages.ts`). A timed rule
  * needs only that time, and so does a rule from below feature level 9 (`due-times.ts`).

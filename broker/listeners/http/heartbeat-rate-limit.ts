@@ -1,4 +1,5 @@
-// Which settle calls count towards the rate limit. `auth/heartbeat-rate-limit.ts` explains the whole.
+// Which settle calls count towards the rate limit. `auth/heartbeat-rate-limit.ts` explains the
+// whole.
 import type { IncomingHttpHeaders } from 'node:http';
 import { errorCatalogue } from '../../../proto/error-catalogue.ts';
 import { limits } from '../../../proto/limits.ts';

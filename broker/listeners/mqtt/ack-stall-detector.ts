@@ -5,7 +5,9 @@ import type { Outbox } from './outbox.ts';
 /** A device may send its last packets this long after a message, and then sleep without an ack. */
 const fallingAsleepMs = 5_000;
 
-/** Finds a subscriber that is alive but acks nothing. It samples, so a message costs no clock read. */
+/**
+ * Finds a subscriber that is alive but acks nothing. It samples, so a message costs no clock read.
+ */
 export class AckStallDetector {
   /** The time for which the subscriber has acked nothing, if that is too long. Otherwise 0. */
   overdueMs = 0;

@@ -46,7 +46,9 @@ export function recordRefusal(attempt: LoginAttempt, error: unknown, loggedIn?: 
   }
 }
 
-/** The user of a refused device. Undefined for a stranger, because anybody can guess a user name. */
+/**
+ * The user of a refused device. Undefined for a stranger, because anybody can guess a user name.
+ */
 function recognizedUser(attempt: LoginAttempt): string | undefined {
   const { context, connect } = attempt;
   const { known } = context.router.sessions.devices;

@@ -146,8 +146,8 @@ class Exchange {
   }
 
   /**
-   * Finds the request's key. The refusal of a key that was once valid is returned instead of thrown.
-   * It then follows the body, which names the queue that has lost its worker.
+   * Finds the request's key. The refusal of a key that was once valid is returned instead of
+   * thrown. It then follows the body, which names the queue that has lost its worker.
    */
   async #findKey(): Promise<FoundAccessKey | BrokerError | undefined> {
     const { accessKeys, claimants } = this.#context.auth;

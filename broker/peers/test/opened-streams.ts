@@ -2,7 +2,9 @@ import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { waitUntil } from '../../test/rig/wait-until.ts';
 import type { TestPeer } from './with-peers.ts';
 
-/** Returns the gRPC method of each HTTP/2 stream for calls that this process opens during `work`. */
+/**
+ * Returns the gRPC method of each HTTP/2 stream for calls that this process opens during `work`.
+ */
 export async function streamsOpenedBy(work: () => Promise<unknown>): Promise<string[]> {
   const methods: string[] = [];
   const record = (event: unknown) => {

@@ -19,7 +19,9 @@ import type { CatalogState } from '../../core/catalog/catalog-state.ts';
 import type { CauseSubject } from './cause-collector.ts';
 import type { JudgedGroup } from './explain-group.ts';
 
-/** Makes one cause of all clients with one problem. In many fleets, each device has its own user. */
+/**
+ * Makes one cause of all clients with one problem. In many fleets, each device has its own user.
+ */
 export function subjectOfClients(
   catalog: CatalogState,
   actor: Actor,

@@ -22,8 +22,9 @@
 // 2. An inspection compares the messages of one incident. It keeps each culprit that it cannot see
 //    any more (`stored-findings.ts`).
 // 3. The records are part of the partition's state (`incident-records.ts`), so replicas and
-//    checkpoints have them. A new leader continues each lasting incident, and `stored-baseline-stats.ts`
-//    gives it the stats that it never saw. `explain-group.ts` responds from the records.
+//    checkpoints have them. A new leader continues each lasting incident, and
+//    `stored-baseline-stats.ts` gives it the stats that it never saw. `explain-group.ts` responds
+//    from the records.
 //
 // No write is repeated. After a refusal or an error, the next survey or inspection finds the same
 // difference between the group and its record.

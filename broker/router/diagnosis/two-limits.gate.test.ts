@@ -1,5 +1,6 @@
-// Every pair of limits, with each as the tighter one. A tight limit allows about two jobs per second,
-// and a loose one about six. The test lifts the limit that `why` names first, and counts the acks.
+// Every pair of limits, with each as the tighter one. A tight limit allows about two jobs per
+// second, and a loose one about six. The test lifts the limit that `why` names first, and counts
+// the acks.
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { GroupOptions } from '../../../proto/options.ts';

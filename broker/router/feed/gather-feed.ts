@@ -20,8 +20,8 @@ export interface FeedNodes {
 /** The longest wait of one poll across a cluster. It is below the timeout of a call to a peer. */
 const roundMs = 20_000;
 /**
- * How often a poll checks that it still waits at every node. If not, it ends, and the next poll asks
- * the node that has joined or was unreachable.
+ * How often a poll checks that it still waits at every node. If not, it ends, and the next poll
+ * asks the node that has joined or was unreachable.
  */
 const checkMs = 2_000;
 /**

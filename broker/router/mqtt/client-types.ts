@@ -102,7 +102,10 @@ export interface ClientPage extends ListPage<ClientView> {
  */
 export interface ClientCalls {
   list(actor: Actor, query: ListClients): Promise<ClientPage>;
-  /** Counts the clients that the actor may not list. Undefined if the actor may not learn their number. */
+  /**
+   * Counts the clients that the actor may not list. Undefined if the actor may not learn their
+   * number.
+   */
   countHidden(actor: Actor, query: HiddenClients): Promise<number | undefined>;
   /**
    * Describes one MQTT client, and why it may get no messages, such as a filter that matches no

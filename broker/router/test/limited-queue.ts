@@ -15,7 +15,9 @@ const blank = {
 const stepMs = 250;
 const jobMs = 1_000;
 
-/** A `waiting` consumer uses long polls. A `polling` one rests after each job and each empty poll. */
+/**
+ * A `waiting` consumer uses long polls. A `polling` one rests after each job and each empty poll.
+ */
 export type ConsumerKind = 'waiting' | 'polling';
 
 interface Worker {

@@ -49,7 +49,9 @@ export class TroubleTracker {
     }
   }
 
-  /** Keeps the last state of a group that could not be judged, and adds the reason if it is known. */
+  /**
+   * Keeps the last state of a group that could not be judged, and adds the reason if it is known.
+   */
   setUnsure(id: number, ...causes: string[]): void {
     const last = this.get(id);
     this.set(id, { ...last, causes: [...new Set([...last.causes, ...causes])], isUnsure: true });

@@ -69,7 +69,9 @@ interface Arrival {
 
 const isBuffered = ({ feed, position }: Arrival): boolean => position >= feed.first;
 
-/** The messages of one user's feeds, oldest first. Dropped ones are removed when the list doubles. */
+/**
+ * The messages of one user's feeds, oldest first. Dropped ones are removed when the list doubles.
+ */
 class Arrivals {
   #list: Arrival[] = [];
   #head = 0;

@@ -113,8 +113,8 @@ async function handleHandOver(
 }
 
 /**
- * Lets a node delete its retired replica (docs/internals/replication.md, rule 58). Resolves with the
- * version of the record that this leader has after a confirm round.
+ * Lets a node delete its retired replica (docs/internals/replication.md, rule 58). Resolves with
+ * the version of the record that this leader has after a confirm round.
  */
 async function releaseReplica(
   runner: QueueRunner,

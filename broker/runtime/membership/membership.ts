@@ -510,7 +510,9 @@ export class Membership {
     );
   };
 
-  /** The number of peers whose last heartbeat says that they are below the minimum of free space. */
+  /**
+   * The number of peers whose last heartbeat says that they are below the minimum of free space.
+   */
   get fullPeers(): number {
     const peers = [...(this.#options.cluster?.network.vitals.values() ?? [])];
     return peers.filter(({ freeBytes }) => freeBytes !== undefined && lacksDiskSpace(freeBytes))

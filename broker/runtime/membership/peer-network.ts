@@ -105,8 +105,8 @@ export type PeerCall =
   /** Asks the leader of the catalog for its commit position, confirmed after the call arrived. */
   | { readonly type: 'catalogEnd' }
   /**
-   * Tells a leader that the caller is about to delete its retired replica. The result is the version
-   * of the partition's record, confirmed after the call arrived.
+   * Tells a leader that the caller is about to delete its retired replica. The result is the
+   * version of the partition's record, confirmed after the call arrived.
    */
   | ({ readonly type: 'releaseReplica'; readonly partition: number } & CommittedLog)
   /** Waits for notices of backlogs in the partitions that a node leads. */

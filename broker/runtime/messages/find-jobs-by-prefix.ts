@@ -58,7 +58,9 @@ function* matchesAmong(
   }
 }
 
-/** The offsets of the next jobs that the user may cancel, and the offset after the examined ones. */
+/**
+ * The offsets of the next jobs that the user may cancel, and the offset after the examined ones.
+ */
 function candidates(source: QuerySource, query: PrefixedJobsQuery, from: number, below: number) {
   const { uniqueJobIds } = groupIn(source, query.group);
   if (uniqueJobIds === undefined) {

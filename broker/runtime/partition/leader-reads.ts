@@ -22,8 +22,8 @@ export type ReadEffect = EffectOf<'rows' | 'scan' | 'readLog'>;
 const fillLimit = { rows: 2_000, bytes: 2 * 1024 * 1024 };
 const readBytesMax = 8 * 1024 * 1024;
 /**
- * The lines for the tests of rules of postponement. No delivery waits behind a search, or behind the
- * sweep of a rule.
+ * The lines for the tests of rules of postponement. No delivery waits behind a search, or behind
+ * the sweep of a rule.
  */
 const lineOfDeliveries = new TimeSliceQueue();
 const lineOfSweeps = new TimeSliceQueue();

@@ -43,7 +43,9 @@ export class MemberStore {
    * unreadable catalog.
    */
   cluster: { readonly id: string; readonly partitions: number } | undefined;
-  /** The replicas as they were when the node last did not host them. A deleted one has no entries. */
+  /**
+   * The replicas as they were when the node last did not host them. A deleted one has no entries.
+   */
   replicas: readonly PartitionState[];
   readonly #storedMetadata: StoreMetadata<MemberMetadata>;
   readonly #commits: StoreMetadata<CommitMetadata>;

@@ -31,8 +31,8 @@ export function partitionStats(hosted: HostedPartitions, replicationFactor: numb
     led: led.length,
     followed: hosted.all.length - led.length,
     /**
-     * Partitions led here that have too few replicas in sync or a stalled move, also if their leader
-     * cannot serve yet.
+     * Partitions led here that have too few replicas in sync or a stalled move, also if their
+     * leader cannot serve yet.
      */
     underReplicated: leaders.filter(
       ({ view: { record }, catchUpTracker }) =>

@@ -66,8 +66,8 @@ export class ReadAhead {
   readonly #clock: Pick<Clock, 'steady'>;
   readonly #bytesMax: number;
   /**
-   * The groups by partition and id, in the order of their last prefetches. The same offsets can occur
-   * in several partitions.
+   * The groups by partition and id, in the order of their last prefetches. The same offsets can
+   * occur in several partitions.
    */
   readonly #groups = new Map<string, Ahead>();
   #reads = 0;

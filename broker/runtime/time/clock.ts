@@ -65,8 +65,8 @@ export const systemAfter: After = (delayMs, callback) => {
  * Waits for `work`. Resolves with undefined once `timeoutMs` have passed or `signal` aborts. The
  * work itself goes on, and its late result or error is ignored.
  *
- * `work` is a promise, or a function that passes its result to `callback`. Such a function may return
- * a function that unsubscribes, which is called once when the wait ends.
+ * `work` is a promise, or a function that passes its result to `callback`. Such a function may
+ * return a function that unsubscribes, which is called once when the wait ends.
  */
 export function withinTime<T>(
   after: After,

@@ -272,7 +272,9 @@ export class BacklogNotifier implements BacklogWatchers {
     subscription.announced.set(partition, { end: notifyOthers, stopTimer });
   }
 
-  /** Chooses the nodes of the next `count` workers. In a race, the leader's own would always win. */
+  /**
+   * Chooses the nodes of the next `count` workers. In a race, the leader's own would always win.
+   */
   #pickRoundRobin(group: number, subscription: Subscription, count: number): ReadonlySet<Watcher> {
     const all = [...subscription.watchers.keys()];
     const seats = all.flatMap((watcher) => this.#workersAt(watcher, group).map(() => watcher));

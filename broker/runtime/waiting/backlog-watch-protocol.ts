@@ -1,5 +1,5 @@
-// The calls with which a node learns where subscriptions have a backlog. `backlog-watch.ts` explains
-// the whole. The property names are part of the wire format.
+// The calls with which a node learns where subscriptions have a backlog. `backlog-watch.ts`
+// explains the whole. The property names are part of the wire format.
 import type { WorkerIdentity } from '../../../proto/shared/diagnosis/worker-name.ts';
 
 /** The stand-in for a backlog that cannot be counted. It is so large that every receive asks. */

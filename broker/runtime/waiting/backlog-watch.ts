@@ -1,15 +1,16 @@
 // How a receive waits for a subscription that has many partitions.
 //
 // A long poll in every partition costs dozens of calls for one delivery. So a receive waits at its
-// own node (`waiting-receives.ts`), and opens long polls only where the subscription has a *backlog*:
-// due messages without a lease. A backlog may be undeliverable, so pauses, rates and order remain
-// the partition's decisions. To learn of backlogs, a node keeps one call open at each leading node,
-// itself included, for all its subscriptions (`backlog-long-poll.ts`). That call also names the waiting
-// workers, for `why` and the lists. The leader responds with a *notice* when a backlog begins,
-// first to the node whose worker is next (`backlog-notifier.ts`). The node believes the notice until
-// the response to a receive reports an empty partition. No message is stranded: a leader repeats
-// all notices after a failed call, in a new term and every ten seconds, and a partition that no
-// call covers is always asked. A receive that has no time for a notice asks each leading node once.
+// own node (`waiting-receives.ts`), and opens long polls only where the subscription has a
+// *backlog*: due messages without a lease. A backlog may be undeliverable, so pauses, rates and
+// order remain the partition's decisions. To learn of backlogs, a node keeps one call open at each
+// leading node, itself included, for all its subscriptions (`backlog-long-poll.ts`). That call also
+// names the waiting workers, for `why` and the lists. The leader responds with a *notice* when a
+// backlog begins, first to the node whose worker is next (`backlog-notifier.ts`). The node believes
+// the notice until the response to a receive reports an empty partition. No message is stranded: a
+// leader repeats all notices after a failed call, in a new term and every ten seconds, and a
+// partition that no call covers is always asked. A receive that has no time for a notice asks each
+// leading node once.
 
 import { noticesFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { WorkerIdentity } from '../../../proto/shared/diagnosis/worker-name.ts';

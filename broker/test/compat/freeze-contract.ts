@@ -1,5 +1,5 @@
-// Adds what is new since the last release to the frozen contract: `npm run freeze`. No entry is ever
-// removed or changed. If the code breaks a frozen promise, no file is written.
+// Adds what is new since the last release to the frozen contract: `npm run freeze`. No entry is
+// ever removed or changed. If the code breaks a frozen promise, no file is written.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { withCommands } from '../../../tui/commands/test/with-commands.ts';
 import { runSession } from './command-session.ts';

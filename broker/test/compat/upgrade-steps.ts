@@ -91,7 +91,9 @@ function forwardEverything(operator: Operator, node: ServedNode): Promise<void> 
   });
 }
 
-/** Fails unless the cluster reaches today's feature level, and refuses a release with a lower one. */
+/**
+ * Fails unless the cluster reaches today's feature level, and refuses a release with a lower one.
+ */
 async function expectNewLevel(operator: Operator, nodes: ThreeNodes, old: Release): Promise<void> {
   for (const node of nodes) {
     await operator.until(

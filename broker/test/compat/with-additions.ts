@@ -18,7 +18,9 @@ export function withAdditions(frozen: unknown, current: unknown): unknown {
   return frozen === undefined ? current : frozen;
 }
 
-/** A new item extends a frozen item that `current` no longer has in its old form, or is appended. */
+/**
+ * A new item extends a frozen item that `current` no longer has in its old form, or is appended.
+ */
 function listWithAdditions(frozen: readonly unknown[], current: readonly unknown[]): unknown[] {
   const covers = (item: unknown, part: unknown) => missingEntries(part, item).length === 0;
   const isUnchanged = (old: unknown) =>

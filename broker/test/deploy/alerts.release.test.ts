@@ -73,7 +73,9 @@ const targetsAt = (...ports: number[]) => ({
   static_configs: [{ targets: ports.map((port) => `127.0.0.1:${port}`) }],
 });
 
-/** Waits until exactly these alerts fire. Each has its name, and that of its queue if it has one. */
+/**
+ * Waits until exactly these alerts fire. Each has its name, and that of its queue if it has one.
+ */
 async function untilFiring(ask: AskPrometheus, expected: readonly string[]): Promise<void> {
   let firing: string[] = [];
   const isReached = async () => {

@@ -74,7 +74,9 @@ export class CloudNetwork implements Disposable {
     }
   }
 
-  /** Replaces a server's public address. A server that had this address before is left with none. */
+  /**
+   * Replaces a server's public address. A server that had this address before is left with none.
+   */
   setPublicAddress(number: number, address: string): void {
     for (const [other, taken] of this.#publicAddresses) {
       if (taken === address) {

@@ -1,5 +1,5 @@
-// The cluster of the deployment guide. On each server, the node, MariaDB and ZooKeeper share one small
-// disk, and a queue without consumers fills it.
+// The cluster of the deployment guide. On each server, the node, MariaDB and ZooKeeper share one
+// small disk, and a queue without consumers fills it.
 import * as assert from 'uvu/assert';
 import type { Shell } from '../readme/with-shell.ts';
 import { testUnless } from '../rig/test-unless.ts';
@@ -28,7 +28,9 @@ const onEachServer = async (shell: Shell, command: string) => {
 const printFreeMiB = 'df --output=avail -m /var/lib/mysql | tail -1';
 const printProcesses = 'systemctl show --property MainPID --value zookeeper mariadb';
 
-/** Waits until the text of `why` passes a check, and returns it with all spacing as single spaces. */
+/**
+ * Waits until the text of `why` passes a check, and returns it with all spacing as single spaces.
+ */
 function untilWhy(
   shell: Shell,
   what: string,

@@ -80,7 +80,9 @@ export function packZooKeeper(home: string, clone: string): void {
   writeFileSync(checksumFile, `${checksum}  ${name}\n`);
 }
 
-/** Creates a key and a settings file for ssh. Wrappers pass that file, because ssh ignores `HOME`. */
+/**
+ * Creates a key and a settings file for ssh. Wrappers pass that file, because ssh ignores `HOME`.
+ */
 function setUpSsh(home: string, bin: string): Pick<LaptopFiles, 'publicKey' | 'sshConfig'> {
   const key = join(home, 'key');
   execFileSync('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', key]);

@@ -23,7 +23,9 @@ interface Scene {
   readonly node: NodeProcess;
   readonly admin: Chasqui;
   readonly home: string;
-  /** Runs the command of the manual's crontab with further arguments, and returns all its output. */
+  /**
+   * Runs the command of the manual's crontab with further arguments, and returns all its output.
+   */
   report(args?: string): Promise<string>;
 }
 

@@ -20,8 +20,8 @@ import { readCluster } from './year/listed-servers.ts';
 const test = testUnless(missingPackage('tmux') ?? missingServers());
 
 /**
- * Starts `apt-get update` on the first server, as a cloud image does at its first boot. It holds its
- * lock until another call of apt-get has failed.
+ * Starts `apt-get update` on the first server, as a cloud image does at its first boot. It holds
+ * its lock until another call of apt-get has failed.
  */
 async function holdAptLock(shell: Shell): Promise<void> {
   const hold = 'touch /run/apt-locked; until [ -e /run/apt-failed ]; do sleep 1; done';

@@ -83,7 +83,9 @@ export class JobModel {
   jobs: Job[] = [];
   /** For each dedup id of a queue with a window: the stored message, and the end of its window. */
   readonly windows = new Map<string, { readonly offset: number; readonly until: number }>();
-  /** The acked job of each kept dedup id. It has no owner if it was acked below feature level 11. */
+  /**
+   * The acked job of each kept dedup id. It has no owner if it was acked below feature level 11.
+   */
   readonly keptIds = new Map<string, { readonly offset: number; readonly owner?: string }>();
   /** The jobs that were deleted while they were leased. */
   readonly #cancelled: Job[] = [];

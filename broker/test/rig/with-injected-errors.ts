@@ -1,4 +1,5 @@
-// A proxy that responds with errors of its own, in the protocol of MySQL or PostgreSQL, without TLS.
+// A proxy that responds with errors of its own, in the protocol of MySQL or PostgreSQL, without
+// TLS.
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 

@@ -28,7 +28,9 @@ export function movesUnderLoad(seed: number, options: SimulationOptions): boolea
   return cluster === true && seed % 10 === 7 && !change && !disaster && !restores && !diskMishap;
 }
 
-/** Gives a profile a spare node and a short history, and removes the faults that may delay a move. */
+/**
+ * Gives a profile a spare node and a short history, and removes the faults that may delay a move.
+ */
 export function forMovesUnderLoad(profile: Profile): Profile {
   return {
     ...profile,
@@ -51,8 +53,8 @@ export function forMovesUnderLoad(profile: Profile): Profile {
 }
 
 /**
- * Adds the spare node, and may drain or replace another one. Reports `stuck` unless all moves finish
- * while clients still send (docs/internals/replication.md, rule 52).
+ * Adds the spare node, and may drain or replace another one. Reports `stuck` unless all moves
+ * finish while clients still send (docs/internals/replication.md, rule 52).
  */
 export async function moveUnderLoad(simulation: GrowingCluster, random: Random): Promise<void> {
   const { nodes, coordinator, peers, profile } = simulation;

@@ -10,8 +10,8 @@ const laterMsMax = 9_000;
 
 /**
  * Takes an image of a running node, and later puts it back without `storage renew`. Its storage id
- * and its list of boots then look sound. All nodes may be down, and the restored one may start first
- * (docs/internals/replication.md, rule 69).
+ * and its list of boots then look sound. All nodes may be down, and the restored one may start
+ * first (docs/internals/replication.md, rule 69).
  */
 export class RunningImage implements DiskMishap {
   readonly name = 'image';

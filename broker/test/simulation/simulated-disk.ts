@@ -34,8 +34,8 @@ export class SimulatedDisk {
   /** The bytes that may still be written, whatever is deleted. More are refused as `full`. */
   freeBytes = Number.POSITIVE_INFINITY;
   /**
-   * The size of the disk, less what other programs take. Stored entries use it up, and deleting them
-   * gives it back.
+   * The size of the disk, less what other programs take. Stored entries use it up, and deleting
+   * them gives it back.
    */
   #capacity = Number.POSITIVE_INFINITY;
   #storedBytes = 0;

@@ -175,7 +175,9 @@ async function replaceStores(works: readonly WorkDirectory[]): Promise<void> {
   });
 }
 
-/** After a failure, starts the nodes again if that is certainly safe. Resolves to whether it did. */
+/**
+ * After a failure, starts the nodes again if that is certainly safe. Resolves to whether it did.
+ */
 async function resumeIfUnchanged(works: readonly WorkDirectory[]): Promise<boolean> {
   const servers = works.map(({ server }) => server);
 

@@ -195,7 +195,9 @@ export function signAt(now: number, directory = 'certs'): void {
   }
 }
 
-/** Runs `body` in a directory like the operator's clone, with certificates that are `ageDays` old. */
+/**
+ * Runs `body` in a directory like the operator's clone, with certificates that are `ageDays` old.
+ */
 export function withLaptop(body: (laptop: Laptop) => Promise<void>, ageDays = 0): Promise<void> {
   return withTemporaryDirectory(async (directory) => {
     const repository = resolve('.');

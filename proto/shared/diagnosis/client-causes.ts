@@ -24,7 +24,9 @@ export type ClientCause =
 export interface ClientSymptom extends RefusalFacts {
   readonly cause: ClientCause;
   readonly user: string;
-  /** The client id. Empty if a refused client gave none. A program has a key that is never shown. */
+  /**
+   * The client id. Empty if a refused client gave none. A program has a key that is never shown.
+   */
   readonly client: string;
   /** The number of failed logins, dropped publishes, or other things that its row counts. */
   readonly count: number;

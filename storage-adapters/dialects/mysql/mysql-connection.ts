@@ -23,7 +23,9 @@ const scriptLengthMax = 256;
  */
 const requireOneRow = 'select (select 1 union all select 2 from dual where row_count() <> 1)';
 
-/** SQL that shows whether the server may be in a group. It skips variables that the server lacks. */
+/**
+ * SQL that shows whether the server may be in a group. It skips variables that the server lacks.
+ */
 const showGroup = `show session variables where variable_name in
   ('wsrep_on', 'group_replication_group_name') and value not in ('OFF', '')`;
 

@@ -35,7 +35,9 @@ export class PostgresConnection extends ServerConnection {
   /** The address (`ctid`) at which the last guard has left its row. */
   #guardedAt: string | undefined;
 
-  /** Wraps a connected PostgreSQL client in pipeline mode. `location` names the database in errors. */
+  /**
+   * Wraps a connected PostgreSQL client in pipeline mode. `location` names the database in errors.
+   */
   constructor(client: Client, location: string) {
     super(client, postgresSocketOf(client), location);
     this.#client = client;

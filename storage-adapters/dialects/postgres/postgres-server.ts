@@ -112,7 +112,10 @@ interface ReportedFiles {
   /** Null for a user who may not read all settings. */
   readonly directory: string | null;
   readonly cluster: string;
-  /** The file of the log's table, or of another one if there is no log, relative to the data directory. */
+  /**
+   * The file of the log's table, or of another one if there is no log, relative to the data
+   * directory.
+   */
   readonly file: string;
   readonly startedAt: number;
   readonly clientPort: number | null;
@@ -127,7 +130,9 @@ const pageBytes = 8_160;
 /** The other columns of a row of the log, its header and its entry in the index. */
 const rowHeadBytes = 120;
 
-/** The usual data directory of a cluster of Debian's package, which has a name such as `15/main`. */
+/**
+ * The usual data directory of a cluster of Debian's package, which has a name such as `15/main`.
+ */
 const debianDirectoryOf = (cluster: string): string | undefined =>
   /^\d+\/\w[\w.-]*$/.test(cluster) ? `/var/lib/postgresql/${cluster}` : undefined;
 

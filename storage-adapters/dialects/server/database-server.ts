@@ -15,8 +15,8 @@ export const queryTimeoutMs = 30_000;
 export const connectMs = 10_000;
 /**
  * A connection is dropped if it moves no byte for this long while a statement runs. After a
- * failover, the old server's machine may be gone without closing its connections. An idle connection
- * sends a ping after this time.
+ * failover, the old server's machine may be gone without closing its connections. An idle
+ * connection sends a ping after this time.
  */
 const silenceMs = 10_000;
 export const noResponseText = `no response for ${silenceMs / 1000} s`;
@@ -84,13 +84,13 @@ export abstract class ServerConnection {
    */
   stopWaitingForGroup?(): Promise<void>;
   /**
-   * Runs a statement, and returns its rows. Each `?` takes one value. `allowsHex` lets bytes go into
-   * the SQL text.
+   * Runs a statement, and returns its rows. Each `?` takes one value. `allowsHex` lets bytes go
+   * into the SQL text.
    */
   abstract run(sql: string, values: readonly SqlValue[], allowsHex?: boolean): Promise<SqlRow[]>;
   /**
-   * Runs an update of one row, whose SQL ends with its conditions. If it finds no row, it fails with
-   * `fenced` or `moved`. So the caller need not wait for it before it calls `commit`.
+   * Runs an update of one row, whose SQL ends with its conditions. If it finds no row, it fails
+   * with `fenced` or `moved`. So the caller need not wait for it before it calls `commit`.
    */
   abstract guard(sql: string, values: readonly SqlValue[]): Promise<void>;
   /** Commits durably. After a rejection the outcome is unknown, and the caller must roll back. */
@@ -201,7 +201,9 @@ export interface ServerSettings {
 export interface StoreSize {
   /** The size of the database. */
   readonly bytes: number;
-  /** The size of the log's table. It may be out of date, but is no larger than the table's files. */
+  /**
+   * The size of the log's table. It may be out of date, but is no larger than the table's files.
+   */
   readonly logBytes: number;
   /** The space in those files that the server itself reports as free. */
   readonly logFreeBytes: number;

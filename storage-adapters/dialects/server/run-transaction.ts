@@ -13,8 +13,8 @@ const rowsMax = 64;
 /** The most bytes in one `insert`, unless a single row is larger. Servers limit the packet size. */
 const insertBytesMax = 1024 * 1024;
 /**
- * The most bytes of log entries that a transaction may write into its SQL. Hex saves MySQL two round
- * trips, but doubles the bytes.
+ * The most bytes of log entries that a transaction may write into its SQL. Hex saves MySQL two
+ * round trips, but doubles the bytes.
  */
 const hexBytesMax = 128 * 1024;
 

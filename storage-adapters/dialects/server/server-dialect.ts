@@ -57,7 +57,8 @@ const countWaitsMs = 3_000;
  *
  * The writing session holds the lock of the database. The lock ends with the connection, so every
  * transaction also checks that no other node has opened the store since: see `IdempotentWrite`.
- * Each new session checks that the server still has all confirmed writes: see queries/lost-write-detection.ts.
+ * Each new session checks that the server still has all confirmed writes: see
+ * queries/lost-write-detection.ts.
  *
  * A start or a takeover may find writes that are visible, but not durable yet. The response to the
  * commit that records the start covers them.

@@ -11,7 +11,8 @@
 //      64 MiB ── the floor: reusable space no longer counts, so sends are refused in any case
 //
 // The gap between the first and the last line lets the logs grow without blocking sends for good.
-// InnoDB extends the file of its undo log by 64 MiB at a time, and a flood overshoots the first line.
+// InnoDB extends the file of its undo log by 64 MiB at a time, and a flood overshoots the first
+// line.
 //
 // A binary log gets a copy of each written row, and may get one of each deleted row. So with such a
 // log, reusable space counts only as far as the log can follow, and deleting stops at the floor.
@@ -34,7 +35,9 @@ const reserveBytes = 128 * mebibyte;
 const undoShare = 1 / 64;
 /** The most bytes of the reserve that a replica may use to catch up. */
 const catchUpBytesMax = 24 * mebibyte;
-/** Reusable space and the binary log are examined below this much free space, for that takes work. */
+/**
+ * Reusable space and the binary log are examined below this much free space, for that takes work.
+ */
 const shortBytes = 2048 * mebibyte;
 /** The shortest time between two listings of the binary log's files. */
 const listingMs = 1_000;

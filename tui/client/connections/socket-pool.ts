@@ -24,9 +24,9 @@ const repeatMsDefault = 10_000;
  * The REST connections to one node, and the WebSockets for send, receive and settle.
  *
  * A client's first calls use REST until the node has announced its socket, so that none waits for
- * an upgrade that may fail. But each call on REST needs a connection, and an overloaded node accepts
- * them more slowly than retries open them. So all calls wait for one upgrade if a socket has worked
- * before, if a call has timed out, or if they are many.
+ * an upgrade that may fail. But each call on REST needs a connection, and an overloaded node
+ * accepts them more slowly than retries open them. So all calls wait for one upgrade if a socket
+ * has worked before, if a call has timed out, or if they are many.
  */
 export class SocketPool implements NodePool {
   readonly #rest: RestPool;

@@ -320,7 +320,9 @@ export class NodeList {
   }
 }
 
-/** Maps each valid address to its member. A member's own address comes before its advertised one. */
+/**
+ * Maps each valid address to its member. A member's own address comes before its advertised one.
+ */
 function membersByUrl(members: readonly ReportedNode[]): Map<string, ReportedNode> {
   const listed = new Map<string, ReportedNode>();
   for (const member of members) {

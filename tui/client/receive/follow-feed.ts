@@ -14,8 +14,8 @@ export interface FeedOptions {
   /** Stops the feed. The loop ends without an error. */
   readonly signal?: AbortSignal | undefined;
   /**
-   * Fetches a ticket for this feed from your server, for a client without a token. It is called again
-   * when the ticket has ended.
+   * Fetches a ticket for this feed from your server, for a client without a token. It is called
+   * again when the ticket has ended.
    */
   readonly ticket?: (() => string | Promise<string>) | undefined;
   /** The long polling timeout, in ms; default 10 s. */

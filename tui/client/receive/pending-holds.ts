@@ -6,7 +6,9 @@ import type { ReceivedMessage } from './received-message.ts';
 
 /** Keeps a consumer from fetching or starting a message ahead of its own nack with a hold. */
 export class PendingHolds {
-  /** Called at each such nack. The consumer then releases the held messages that it has buffered. */
+  /**
+   * Called at each such nack. The consumer then releases the held messages that it has buffered.
+   */
   onHold: () => void = () => {};
   /** The responses that such nacks wait for. */
   readonly #open = new Set<Promise<unknown>>();

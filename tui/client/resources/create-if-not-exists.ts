@@ -16,8 +16,8 @@ export interface CreateOptions extends CallOptions {
   /**
    * Succeed if the resource already exists with the same options. If an option differs, the error
    * names it. Omitted options, secrets and `paused` are not compared. If your previous token set up
-   * the webhook, `deadTo` or schedule, your current token takes it over. Without permission to create
-   * it, you get the existing resource if you may see it. Its options are then not compared.
+   * the webhook, `deadTo` or schedule, your current token takes it over. Without permission to
+   * create it, you get the existing resource if you may see it. Its options are then not compared.
    */
   readonly ifNotExists?: boolean;
 }
@@ -38,7 +38,9 @@ export function knownCreateOptions(
   });
 }
 
-/** Whether a new resource has the field `name` without a value. The node explains other mistakes. */
+/**
+ * Whether a new resource has the field `name` without a value. The node explains other mistakes.
+ */
 export const lacksName = (resource: { readonly name: string }): boolean =>
   'name' in Object(resource) && isMissingName(resource.name);
 

@@ -51,7 +51,9 @@ export function fetchDefinition<T>(
 const lacksRoute = (cause: unknown): boolean =>
   cause instanceof ChasquiError && cause.code === 'route_not_found';
 
-/** Builds a function that throws an error again. A node without the route gives `upgrade_needed`. */
+/**
+ * Builds a function that throws an error again. A node without the route gives `upgrade_needed`.
+ */
 export function explainMissingRoute(detail: string): (cause: unknown) => never {
   return (cause) => {
     if (lacksRoute(cause)) {

@@ -95,7 +95,8 @@ interface JoinedSend extends Pick<WaitCalls, 'resend' | 'keepsIds'> {
 
 /**
  * Waits for the earlier job with the dedup id. If that one expires first, sends the message for the
- * rest of its time. So it does if a kept id has ended with its result, between the send and the wait.
+ * rest of its time. So it does if a kept id has ended with its result, between the send and the
+ * wait.
  */
 async function endOfJoined(receipt: Receipt, joined: JoinedSend): Promise<EndedReceipt> {
   const end = joined.endOf(receipt);

@@ -32,8 +32,8 @@
 // fetches the topic again.
 //
 // A lane is one line, so a partition without a leader would hold up the sends to all others.
-// `send-lane-router.ts` therefore moves the waiting messages of other partitions to lanes of their own,
-// once a request has been open for a second.
+// `send-lane-router.ts` therefore moves the waiting messages of other partitions to lanes of their
+// own, once a request has been open for a second.
 
 import type { Cluster } from '../../../proto/http/cluster.ts';
 import type { Receipt, Refused } from '../../../proto/http/messages.ts';

@@ -8,9 +8,9 @@ export interface HttpRequest extends PoolRequest {
   /** How long the response may take, in ms. The timer keeps the process alive. */
   readonly timeoutMs?: number;
   /**
-   * The end of the whole call, in `performance.now()` ms. Until then, the wait for a connection does
-   * not count towards `timeoutMs`. Otherwise each request of a long line would time out just after
-   * it was sent.
+   * The end of the whole call, in `performance.now()` ms. Until then, the wait for a connection
+   * does not count towards `timeoutMs`. Otherwise each request of a long line would time out just
+   * after it was sent.
    */
   readonly deadline?: number;
   readonly signal: AbortSignalLike | undefined;

@@ -8,7 +8,9 @@ import { type AttemptFailure, retryRules } from './retry-rules.ts';
 /** The result of a successful attempt. */
 export type AttemptResult = Omit<CallResponse, 'repeated' | 'node'>;
 
-/** The meaning of a response. The first two kinds come from a node, the others from another server. */
+/**
+ * The meaning of a response. The first two kinds come from a node, the others from another server.
+ */
 type Reading =
   | { readonly kind: 'result'; readonly outcome: AttemptResult }
   | { readonly kind: 'refusal'; readonly outcome: AttemptFailure }
@@ -84,7 +86,9 @@ export function parseBody(response: HttpResponse): unknown {
   return first === '{' || first === '[' ? JSON.parse(text) : text;
 }
 
-/** Parses like `parseBody`, but takes broken JSON for no body. A proxy's page may begin like JSON. */
+/**
+ * Parses like `parseBody`, but takes broken JSON for no body. A proxy's page may begin like JSON.
+ */
 function parseOrSkip(response: HttpResponse): unknown {
   try {
     return parseBody(response);

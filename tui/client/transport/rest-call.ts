@@ -57,8 +57,8 @@ export interface RestCall extends InternalCallOptions {
    */
   readonly isOfWorker?: boolean | undefined;
   /**
-   * Whether the caller falls back to an older route after `route_not_found`. A proxy that allows only
-   * the paths it knows then gives that error too.
+   * Whether the caller falls back to an older route after `route_not_found`. A proxy that allows
+   * only the paths it knows then gives that error too.
    */
   readonly hasFallback?: boolean | undefined;
   /** A field that every result of a node has. A response without it comes from another server. */

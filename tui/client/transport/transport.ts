@@ -1,11 +1,13 @@
-// The retry loop of a call. `attempt-runner.ts` makes each attempt, and `read-response.ts` reads it.
+// The retry loop of a call. `attempt-runner.ts` makes each attempt, and `read-response.ts` reads
+// it.
 //
 // How the waits fit together. A program sets `timeoutMs` and `backoff`. The other times are
 // constants beside the code that uses them, and each belongs to one of these steps:
 //
 //     call      30 s   `timeoutMs`: all attempts, and the retry delays between them
 //     attempt   10 s   one request to one node, so a call has time for three nodes
-//     connect    3 s   an unreachable node costs only a part of an attempt (`adaptive-timeout-connectors.ts`)
+//     connect    3 s   an unreachable node costs only a part of an attempt
+//                      (`adaptive-timeout-connectors.ts`)
 //     silence    2 s   1 s without a response, then 1 s for a probe (`node-health.ts`)
 //     sweep   250 ms   a faster send or socket call never needs a timer of its own
 //

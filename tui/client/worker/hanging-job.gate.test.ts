@@ -55,7 +55,9 @@ const forms: Record<string, Form> = {
   },
 };
 
-/** Creates the queue or subscription `jobs`. Returns its handle, and a function that sends to it. */
+/**
+ * Creates the queue or subscription `jobs`. Returns its handle, and a function that sends to it.
+ */
 async function createGroup(admin: Chasqui, { groupOptions, isSubscription }: Form) {
   const options = { retryDelayMs: 1_000, ...groupOptions };
   const message = (payload: string) => ({ payload, name: 'mail', key: 'k' });

@@ -158,7 +158,9 @@ const movesText = [
   'Messages that "queue move" moved between two backups may be in neither queue.',
 ];
 
-/** Clients do not trust a learned address on a new timeline (tui/client/nodes/broker-identity.ts). */
+/**
+ * Clients do not trust a learned address on a new timeline (tui/client/nodes/broker-identity.ts).
+ */
 const clientsText = [
   'The cluster begins a new timeline. A client follows only if one of its configured addresses responds.',
   'If they are all lost, give it the address of a running node: in its option nodes, or with chasqui login --url URL.',

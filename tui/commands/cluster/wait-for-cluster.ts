@@ -62,7 +62,9 @@ export async function waitForCluster(
   }
 }
 
-/** One sentence for each open move, and for each node that catches up outside a move, by subject. */
+/**
+ * One sentence for each open move, and for each node that catches up outside a move, by subject.
+ */
 function progressIn(cluster: ClusterReport): Map<string, string> {
   const progress = new Map<string, string>();
   for (const move of movesOf(cluster)) {

@@ -1,5 +1,5 @@
-// A repaired unique job gets its dedup id back, unless another job holds that. If an acked job keeps
-// the id, the repair repeats finished work. The commands warn of both before they repair.
+// A repaired unique job gets its dedup id back, unless another job holds that. If an acked job
+// keeps the id, the repair repeats finished work. The commands warn of both before they repair.
 import type { BrowsedMessage } from '../../client/client.ts';
 import { hasErrorCode } from '../../operations/has-error-code.ts';
 import { countText } from '../../text/number-text.ts';

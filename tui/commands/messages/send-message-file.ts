@@ -117,7 +117,9 @@ function parseLine({ number, bytes }: PayloadLine): SavedLine {
   }
 }
 
-/** Sends one batch. A refusal, and an error about an invalid field, get the number of their line. */
+/**
+ * Sends one batch. A refusal, and an error about an invalid field, get the number of their line.
+ */
 async function sendCopies(
   context: CommandContext,
   batch: readonly SavedLine[],

@@ -78,7 +78,9 @@ export async function* sendPayloads(
   );
 }
 
-/** Refuses the inputs that describe a payload or a single message, because a saved file has many. */
+/**
+ * Refuses the inputs that describe a payload or a single message, because a saved file has many.
+ */
 function refuseBesideSaved(
   target: Target,
   argument: string | undefined,

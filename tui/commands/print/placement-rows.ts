@@ -10,7 +10,9 @@ import { type CommandContext, isHumanReadable } from '../command.ts';
 /** The time after which `info` prints its other rows without the cluster's status. */
 const statusMs = 5_000;
 
-/** Adds the cluster's status to a view for `placementRows`. JSON output stays as the node gave it. */
+/**
+ * Adds the cluster's status to a view for `placementRows`. JSON output stays as the node gave it.
+ */
 export async function withClusterStatus<View>(view: View, context: CommandContext): Promise<View> {
   if (!isHumanReadable(context)) {
     return view;

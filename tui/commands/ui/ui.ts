@@ -165,7 +165,8 @@ async function ownerHere(
 
 /** Opens the terminal UI on the welcome, which checks the given address or asks for one. */
 async function openOnWelcome({ common, note }: CommandContext, shown: ScreenFlags): Promise<void> {
-  // A screen needs a client. This one is closed, so it reaches no broker that the user did not name.
+  // A screen needs a client. This one is closed, so it reaches no broker that the user did not
+  // name.
   const client = await openAnonymousClient({ nodes: [defaultUrl] }, common, note);
   await client.close();
   await openScreen({ client, contextName: '', hasNoLogin: true, note, ...shown });

@@ -104,8 +104,8 @@ export const up = defineCommand({
 });
 
 /**
- * Reads the variables for a local cluster. A cluster on SQLite stays there although a variable names
- * a store, because that variable may be meant for a single node.
+ * Reads the variables for a local cluster. A cluster on SQLite stays there although a variable
+ * names a store, because that variable may be meant for a single node.
  */
 async function clusterVariables(options: NodeOptions, context: CommandContext): Promise<Env> {
   const variables = nodeVariables(options, context.shell.env);

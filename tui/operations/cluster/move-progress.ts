@@ -84,7 +84,9 @@ export function remainingText(replicas: readonly Replica[]): string {
   return withStall(bytes === undefined ? 'progress unknown' : `${bytesText(bytes)} left`, replicas);
 }
 
-/** Formats the data that some moves have left, or names the nodes without which they cannot go on. */
+/**
+ * Formats the data that some moves have left, or names the nodes without which they cannot go on.
+ */
 export function moveProgressText({ nodes }: Cluster, moves: readonly PartitionMove[]): string {
   const awaited = moves.flatMap((move) => move.awaited);
   const absent = nodes

@@ -88,7 +88,9 @@ export function offeredValues(command: AdvisedCommand): FormValues {
   };
 }
 
-/** The field at which `O` opens the options: one that the advice names, or that allows the state. */
+/**
+ * The field at which `O` opens the options: one that the advice names, or that allows the state.
+ */
 export function advisedOption(why: readonly Reason[]): string | undefined {
   const troubles = troublesIn(why);
   const fieldsOf = (reasons: readonly Reason[]) =>

@@ -132,8 +132,8 @@ async function fetchIncidents(screen: Screen, call: PollCall): Promise<IncidentL
 }
 
 /**
- * Makes the incidents from the verdicts of the worst queues and subscriptions, for a node that is too old
- * or too busy to list causes.
+ * Makes the incidents from the verdicts of the worst queues and subscriptions, for a node that is
+ * too old or too busy to list causes.
  */
 async function fetchFindings(screen: Screen, call: PollCall): Promise<IncidentListing> {
   const query = { search: '', sort: 'trouble', at: 'first', limit: groupsMax } as const;

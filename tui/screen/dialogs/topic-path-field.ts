@@ -25,7 +25,8 @@ export interface TopicPathField extends FormField {
 export function topicPathField(name: keyof typeof hints, suggested: string): TopicPathField {
   const topic = firstLevel(suggested);
   const isMqtt = topic === reservedTopic;
-  // The user may type the slash after the topic. In an MQTT name, a leading slash is part of the name.
+  // The user may type the slash after the topic. In an MQTT name, a leading slash is part of the
+  // name.
   const hasSeparator = (path: string) => !isMqtt && path.trimStart().startsWith('/');
   const prefix = (path: string) => (hasSeparator(path) ? topic : `${topic}/`);
 

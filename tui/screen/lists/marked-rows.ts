@@ -1,4 +1,5 @@
-// The marked messages of a list, and the rule that a key acts on all of them or says that it cannot.
+// The marked messages of a list, and the rule that a key acts on all of them or says that it
+// cannot.
 //
 // A key may be bound by the list, by its page or by the screen, and a refused action falls through
 // to the next one. So the rule is applied once, to all actions of a page. An action passes only if

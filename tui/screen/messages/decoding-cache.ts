@@ -1,6 +1,7 @@
 // Keeps decoding from slowing the terminal UI. A list has thousands of rows, each poll fetches them
 // again, and a small payload may expand to megabytes. So a row keeps only its label and its fields,
-// by the message's id. Rows are decoded when they are drawn, and wait once a frame has used its time.
+// by the message's id. Rows are decoded when they are drawn, and wait once a frame has used its
+// time.
 import { topicOfName } from '../../../proto/shared/text/topics/mqtt-names.ts';
 import type { TypedPayload } from '../../payloads/declared-format.ts';
 import {

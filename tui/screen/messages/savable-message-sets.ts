@@ -45,7 +45,9 @@ export function markedRows(rows: readonly ShownMessage[], lost: number): Savable
 export const loadedRows = (rows: readonly ShownMessage[]): SavableMessageSet =>
   inMemory(rows, 'message');
 
-/** The rows of a feed that lacks `missed` messages. That number is NaN if nobody has counted them. */
+/**
+ * The rows of a feed that lacks `missed` messages. That number is NaN if nobody has counted them.
+ */
 export function feedRows(
   rows: readonly ShownMessage[],
   missed: number,

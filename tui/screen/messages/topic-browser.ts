@@ -15,7 +15,10 @@ type TopicTab = 'newest' | 'oldest' | 'retained' | `from ${string}`;
 
 const noMessages = { value: [] };
 
-/** The action that publishes to the topic of an address. Without one, its form asks for the topic too. */
+/**
+ * The action that publishes to the topic of an address. Without one, its form asks for the topic
+ * too.
+ */
 export function publishAction(
   screen: Screen,
   address: string,

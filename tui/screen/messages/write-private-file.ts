@@ -62,7 +62,9 @@ async function syncDirectory(path: string): Promise<void> {
   await directory.sync();
 }
 
-/** Turns an error of the file system into a sentence about `path`. Other errors stay as they are. */
+/**
+ * Turns an error of the file system into a sentence about `path`. Other errors stay as they are.
+ */
 function explained(error: unknown, path: string): unknown {
   const { code = '', syscall } = error as NodeJS.ErrnoException;
   if (syscall === undefined) {

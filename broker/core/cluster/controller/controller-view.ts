@@ -78,8 +78,8 @@ export interface NodeReport {
   /** The free space of the node's store. Undefined if unknown, and in releases before 0.8.0. */
   readonly freeBytes?: number | undefined;
   /**
-   * Partition that the node leads → the estimated size of a new replica. Releases before 0.8.0 leave
-   * it out.
+   * Partition that the node leads → the estimated size of a new replica. Releases before 0.8.0
+   * leave it out.
    */
   readonly replicaBytes?: ReadonlyMap<number, number>;
   /**

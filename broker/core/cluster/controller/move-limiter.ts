@@ -82,7 +82,9 @@ export function receiversOf(
     .filter((node) => !liveMembersOf(view, record).includes(node));
 }
 
-/** The nodes that a move leaves, although they could keep their replica. Such a move only balances. */
+/**
+ * The nodes that a move leaves, although they could keep their replica. Such a move only balances.
+ */
 export function usableSourcesOf(
   view: ControllerView,
   partition: number,

@@ -17,7 +17,8 @@ type Purpose = keyof typeof leavesEnough;
 
 /**
  * Tracks the space that each node has for new replicas, after the open and the planned moves to it
- * (docs/internals/replication.md, rule 68). Unknown space is unlimited, and an unknown size is zero.
+ * (docs/internals/replication.md, rule 68). Unknown space is unlimited, and an unknown size is
+ * zero.
  */
 export class NodeDiskSpace {
   readonly #freeBytes: Map<string, number>;

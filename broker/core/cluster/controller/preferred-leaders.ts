@@ -86,7 +86,9 @@ function possibleChanges(placed: LeaderPlacement['partitions'], leads: NodeLoads
   return changes;
 }
 
-/** Each step evens out the nodes, or keeps them as even and spreads the topics. So the steps end. */
+/**
+ * Each step evens out the nodes, or keeps them as even and spreads the topics. So the steps end.
+ */
 function nextStep(
   changes: readonly LeaderChange[],
   { chosenAt, maySpread }: LeaderPlacement,
@@ -105,7 +107,9 @@ function nextStep(
   return maySpread ? spreadingStep(free) : undefined;
 }
 
-/** Finds a change to a node that leads less, or a swap between two nodes, that spreads the topics. */
+/**
+ * Finds a change to a node that leads less, or a swap between two nodes, that spreads the topics.
+ */
 function spreadingStep(changes: readonly LeaderChange[]): LeaderChange[] | undefined {
   const bestFirst = changes.toSorted((a, b) => b.gain - a.gain);
   const byLeader = Map.groupBy(bestFirst, ({ from }) => from);

@@ -137,7 +137,9 @@ function repairs(view: ControllerView, now: number): Map<number, WantedReplicas>
   return wanted;
 }
 
-/** The nodes that could delay a repair: they are unhealthy, or busy with a move that only balances. */
+/**
+ * The nodes that could delay a repair: they are unhealthy, or busy with a move that only balances.
+ */
 function delayingNodes(view: ControllerView, now: number): string[] {
   const unhealthy = usableNodes(view).filter((node) => mustNotLead(view, node, now));
   const busy = [...view.records]

@@ -46,8 +46,8 @@ export class LeaderRole {
   /** The slow followers that the in-sync set needs. */
   #neededSlow: readonly InSyncMember[] = [];
   /**
-   * The followers for which commits wait even before they are members. Otherwise the commit position
-   * would stay ahead of them under steady traffic, and they could never join.
+   * The followers for which commits wait even before they are members. Otherwise the commit
+   * position would stay ahead of them under steady traffic, and they could never join.
    */
   #awaited: readonly InSyncMember[] = [];
 

@@ -157,7 +157,9 @@ function incidentAfter(
   return { kind, since, worst: Math.max(open?.worst ?? 0, metric), problemMs, changes };
 }
 
-/** The first cause that says more than the kind. One that follows a backlog concerns single keys. */
+/**
+ * The first cause that says more than the kind. One that follows a backlog concerns single keys.
+ */
 function problemAmong(causes: readonly string[], kind: IncidentKind): string {
   const isProblem = (cause: string) => problems[kind].includes(cause as Cause);
   const first = causes.find((cause) => isProblem(cause) || cause === 'falling_behind') ?? '';
@@ -200,7 +202,8 @@ function isLearning(open: OpenIncident, { health, leaderSince }: Observation): b
   const isNew = now - leaderSince < learningMs;
   const waiting = waitingCount(unservedCounts(health));
   if (open.kind === 'failing') {
-    // An attempt may have failed just before the takeover. Dead letters are stored, and show anyway.
+    // An attempt may have failed just before the takeover. Dead letters are stored, and show
+    // anyway.
     const isUntried = waiting + retrying > 0 && symptoms.lastAck === undefined;
     return isNew && (open.inheritedCause !== 'dead_letters' || isUntried);
   }

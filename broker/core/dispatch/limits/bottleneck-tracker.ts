@@ -27,7 +27,9 @@ const waitedMsPerSecondMin = 100;
 /** The time within which an idle worker follows one poll with the next. */
 const pollGapMs = 1_000;
 
-/** A limit of a whole group, or all limits of keys as one, because only a count tells them apart. */
+/**
+ * A limit of a whole group, or all limits of keys as one, because only a count tells them apart.
+ */
 type Obstacle = DeliveryLimit | 'keys';
 
 /** The obstacles that a group's consumers have met under its present options. */
@@ -72,7 +74,9 @@ export class BottleneckTracker {
     this.#met.delete(group);
   }
 
-  /** Whether a limit has just turned a poll away. Between its calls, nothing else shows a poller. */
+  /**
+   * Whether a limit has just turned a poll away. Between its calls, nothing else shows a poller.
+   */
   isPolled(group: DeliveryGroup, now: number): boolean {
     const times = [...(this.#metBy(group)?.turnedAwayAt.values() ?? [])];
     return times.some((at) => isRecent(at, now));

@@ -1,5 +1,6 @@
 // The limits that can keep a group's ready messages from its consumers. This is their only list:
-// delivery asks it how many messages may go, and `bottleneck-tracker.ts` asks it which limit is in the way.
+// delivery asks it how many messages may go, and `bottleneck-tracker.ts` asks it which limit is in
+// the way.
 
 import { limits } from '../../../../proto/limits.ts';
 import type { DeliveryLimit } from '../../../../proto/shared/diagnosis/groups/delivery-limits.ts';
@@ -140,7 +141,9 @@ function isHeld({ group }: GroupWithLeases, context: LimitContext, key: number):
   return rateLimits.holds.has(group.id, key, now) || justHeld?.has(key) === true;
 }
 
-/** The keys that have more ready messages than `maxLeasedPerKey` allows now, apart from held keys. */
+/**
+ * The keys that have more ready messages than `maxLeasedPerKey` allows now, apart from held keys.
+ */
 export function keysOverLimit(limited: GroupWithLeases, context: LimitContext) {
   const { group, leases } = limited;
   if (group.definition.maxLeasedPerKey === undefined || group.index === undefined) {
@@ -166,7 +169,9 @@ export function heldCount(limited: GroupWithLeases, context: LimitContext): numb
   return sumOf(held, (key) => readyOfKey(group, key));
 }
 
-/** Counts the ready messages of a held key. In an ordered queue, they wait behind the nacked one. */
+/**
+ * Counts the ready messages of a held key. In an ordered queue, they wait behind the nacked one.
+ */
 function readyOfKey({ definition, index }: DeliveryGroup, key: number): number {
   const { order } = index!;
   return definition.ordered === 'key'

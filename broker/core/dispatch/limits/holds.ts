@@ -54,8 +54,8 @@ export const holdEndOf = ({ askedUntil, isOverrun, halfLifeAt }: Hold): number =
   isOverrun ? Math.min(askedUntil, halfLifeAt) : askedUntil;
 
 /**
- * When a message has used up half of its time to live. Infinity if it never expires. The time counts
- * from the send or redrive, so neither repeated holds nor a new leader can move it.
+ * When a message has used up half of its time to live. Infinity if it never expires. The time
+ * counts from the send or redrive, so neither repeated holds nor a new leader can move it.
  */
 export function halfLifeOf(group: DeliveryGroup, offset: number, publishedAt: number): number {
   const start = group.expiries.restartOf(offset) ?? publishedAt;

@@ -265,7 +265,9 @@ export class DeliveryLane {
     return isThere;
   }
 
-  /** Sorts ascending messages as `choose` would if there were no others, and gives each its turn. */
+  /**
+   * Sorts ascending messages as `choose` would if there were no others, and gives each its turn.
+   */
   inRoundRobinOrder<M extends Pick<OrderedMessage, 'key' | 'priority'>>(
     messages: readonly M[],
   ): (M & { turn: RoundRobinPosition })[] {

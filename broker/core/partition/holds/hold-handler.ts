@@ -1,11 +1,12 @@
 // Lets messages pass the holds that workers have asked for (`limits/holds.ts`), and ends these.
 //
 // A hold must not make a message expire. Every second, a search lists the messages that pass it
-// (`hold-bypass-scanner.ts`), and delivery picks from that list (`limits/hold-bypass-picker.ts`). A message
-// passes at its half life. Half of a life may be too short for a large backlog. So once one message
-// has reached its half life, any other passes as soon as its remaining life is shorter than the
-// workers need for the backlog. The others can wait for the hold's end, in any order of delivery.
-// The list has a limit. A hold that needs more is *overrun*, and ends at the first half life.
+// (`hold-bypass-scanner.ts`), and delivery picks from that list (`limits/hold-bypass-picker.ts`). A
+// message passes at its half life. Half of a life may be too short for a large backlog. So once one
+// message has reached its half life, any other passes as soon as its remaining life is shorter than
+// the workers need for the backlog. The others can wait for the hold's end, in any order of
+// delivery. The list has a limit. A hold that needs more is *overrun*, and ends at the first half
+// life.
 import type { IMessage, IReturnedMessage } from '../../../../proto/log/log-messages.ts';
 import { scanLimit } from '../../dispatch/backlog-reader.ts';
 import { type Hold, halfLifeOf, holdEndOf } from '../../dispatch/limits/holds.ts';

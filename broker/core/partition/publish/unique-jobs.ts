@@ -37,8 +37,8 @@ const tooManyIds: RefusedOutcome = {
  *
  * So a job *holds* its dedup id from its send until it is acked, dead, expired or dropped. The
  * partition state keeps a row for each holder, with hashes of the id and of the sender
- * (unique-job-ids.ts). The leader adds its uncommitted messages to these rows, decides, and writes the
- * decision into the entry. So replicas decide nothing.
+ * (unique-job-ids.ts). The leader adds its uncommitted messages to these rows, decides, and writes
+ * the decision into the entry. So replicas decide nothing.
  *
  * A plain send to a held id is a duplicate. A send with `replace` names the waiting holder in its
  * own entry, which drops that holder. A leased holder cannot be dropped, so its replacement becomes
@@ -92,7 +92,9 @@ export class UniqueJobs {
     return this.#holders(queue, message).at(-1);
   }
 
-  /** The offset of the job of which a send is a duplicate: the holder of its id, or an acked job. */
+  /**
+   * The offset of the job of which a send is a duplicate: the holder of its id, or an acked job.
+   */
   originalOf(queue: DeliveryGroup, { message, readsQueue }: PublishMessage): number | undefined {
     const holder = this.newestWith(queue, message);
     if (holder !== undefined) {
@@ -104,8 +106,8 @@ export class UniqueJobs {
       return undefined;
     }
 
-    // Without its message, a result is shown only to the readers of the queue (await-message-ends.ts).
-    // The job's own user may then run it again.
+    // Without its message, a result is shown only to the readers of the queue
+    // (await-message-ends.ts). The job's own user may then run it again.
     const canRead = readsQueue || acked.offset >= historyStartOf(this.#leader.log);
     const isOfAnother = acked.sender !== undefined && acked.sender !== senderOf(message);
     return canRead || isOfAnother ? acked.offset : undefined;

@@ -40,7 +40,9 @@ export async function changeAddresses(year: Year): Promise<void> {
   assert.not.equal(listedAddresses(year.laptop), before);
 }
 
-/** Changes a setting while the third server is unplugged, and applies it when the server is back. */
+/**
+ * Changes a setting while the third server is unplugged, and applies it when the server is back.
+ */
 export async function runWithServerDown({ laptop }: Year): Promise<void> {
   const { shell, network } = laptop;
   // The handles of the firewall's rules change whenever they are loaded.

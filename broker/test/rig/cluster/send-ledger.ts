@@ -37,7 +37,10 @@ export function keepSending(chasqui: Chasqui) {
   return { progress, end };
 }
 
-/** Empties the queue. A node that pauses may lose a receive, whose messages return after their lease. */
+/**
+ * Empties the queue. A node that pauses may lose a receive, whose messages return after their
+ * lease.
+ */
 export async function receiveAll(chasqui: Chasqui): Promise<string[]> {
   const jobs = chasqui.queue('jobs');
   const payloadsById = new Map<string, string>();

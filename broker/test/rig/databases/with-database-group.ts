@@ -119,7 +119,9 @@ function waitForStatus(member: MysqlRig, name: string, value: string): Promise<u
 const waitUntilSynced = (member: MysqlRig) =>
   waitForStatus(member, 'wsrep_local_state_comment', 'Synced');
 
-/** Runs `body` with a group in which only the primary takes writes, or in which each member does. */
+/**
+ * Runs `body` with a group in which only the primary takes writes, or in which each member does.
+ */
 export function withGroupReplication(mode: 'single-primary' | 'multi-primary'): WithGroup {
   const isSingle = mode === 'single-primary';
   const argsOf = (name: string, index: number) => [

@@ -5,7 +5,9 @@ import type { SimulatedNode } from '../simulated-node.ts';
 import { type Changes, MovedPartition } from './moved-partition.ts';
 import { ScenarioClient } from './scenario-client.ts';
 
-/** A simulated cluster in which the queue `backlog` fills some disks. `orders` must survive that. */
+/**
+ * A simulated cluster in which the queue `backlog` fills some disks. `orders` must survive that.
+ */
 export class SmallDisks extends MovedPartition {
   readonly #filler: ScenarioClient;
 

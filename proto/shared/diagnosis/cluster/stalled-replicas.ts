@@ -1,5 +1,5 @@
-// The cause for moves and lagging replicas that do not gain on their leaders. cause-definition.ts explains
-// a row.
+// The cause for moves and lagging replicas that do not gain on their leaders. cause-definition.ts
+// explains a row.
 
 import { isStalled, remainingBytesOf, stalledAfterMs } from '../../replica-catch-up.ts';
 import { listText } from '../../text/join-words.ts';

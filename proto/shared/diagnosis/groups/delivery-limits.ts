@@ -1,5 +1,6 @@
 // The limit that keeps a group's ready messages back. Its leader names it
-// (`broker/core/dispatch/limits/bottleneck-tracker.ts`), and the findings about waits only repeat that.
+// (`broker/core/dispatch/limits/bottleneck-tracker.ts`), and the findings about waits only repeat
+// that.
 
 import { sumOf } from '../../sum.ts';
 import { isBacklog } from './lateness.ts';
@@ -48,7 +49,9 @@ export interface LimitSymptoms {
     readonly ready?: number;
     /** When the retrying messages were first nacked. Earlier holds may have ended since. */
     readonly nackedSince?: number | undefined;
-    /** Set if no hold is left, but its nacked messages still wait. `until` is then their due time. */
+    /**
+     * Set if no hold is left, but its nacked messages still wait. `until` is then their due time.
+     */
     readonly hasEnded?: boolean;
     /** Whether the hold is the limit. */
     readonly explainsWait: boolean;
@@ -56,8 +59,8 @@ export interface LimitSymptoms {
   /** A failed message that keeps `blocks` later messages of its key waiting. */
   blocked?: { readonly message: string; readonly attempts: number; readonly blocks: number };
   /**
-   * The keys of the messages that symptoms name, by id. They stand apart, because an older node shows
-   * `blocked` to every caller.
+   * The keys of the messages that symptoms name, by id. They stand apart, because an older node
+   * shows `blocked` to every caller.
    */
   keys?: Readonly<Record<string, string>>;
 }

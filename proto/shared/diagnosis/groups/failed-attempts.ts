@@ -52,8 +52,8 @@ export function failedOrLostPercent(symptoms: Symptoms, atRisk: number): number 
 
 /**
  * Whether there are enough failures to judge by their share. In a quiet queue, a few count if they
- * outnumber the acks. A single one counts only if no message was ever acked, or if an earlier leader
- * has seen enough.
+ * outnumber the acks. A single one counts only if no message was ever acked, or if an earlier
+ * leader has seen enough.
  */
 function areEnough(failures: number, symptoms: Symptoms): boolean {
   const { tries = [] } = symptoms;

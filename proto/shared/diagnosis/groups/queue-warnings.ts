@@ -1,6 +1,6 @@
 // The warnings about a queue or subscription: messages wait, or a limit is reached. The worst comes
-// first, and the limit of the whole backlog stands before the waits of single keys. cause-definition.ts
-// explains a row.
+// first, and the limit of the whole backlog stands before the waits of single keys.
+// cause-definition.ts explains a row.
 
 import { type Advice, type CauseFacts, defineQueueCause } from '../cause-definition.ts';
 import type { HealthProblem } from '../cluster/node-problems.ts';

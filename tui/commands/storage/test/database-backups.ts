@@ -48,7 +48,9 @@ export const open = (store: string) => openStorage(store, { acceptWeakDurability
 /** Everything that a client can see in the store. */
 const contentsOf = (store: string) => withRuntime(contents, { storage: open(store), maintenance });
 
-/** Runs a `storage` command, and checks that its output lacks the password of the test's servers. */
+/**
+ * Runs a `storage` command, and checks that its output lacks the password of the test's servers.
+ */
 export async function storage(...args: string[]) {
   const ran = await runCommandLine(['storage', ...args]);
   assert.not.match(ran.out + ran.err, /of%20a%20test|of a test/);

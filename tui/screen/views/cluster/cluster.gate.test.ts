@@ -79,7 +79,10 @@ function troubled(): Cluster {
   return { ...cluster, coordinatorReachable: false };
 }
 
-/** Puts a queue into every second partition, a topic into the first four, and many queues into the fifth. */
+/**
+ * Puts a queue into every second partition, a topic into the first four, and many queues into the
+ * fifth.
+ */
 function contentsOf({ partitions }: Cluster): PartitionContents {
   const named = (...names: string[]) => ({ names, total: names.length, hidden: 0 });
   const contents = partitions.slice(1).map(({ partition }) => ({

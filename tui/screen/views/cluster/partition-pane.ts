@@ -43,7 +43,9 @@ const leaderWidthMax = 20;
 
 export const leaderChanges = (): LeaderChangeTracker => new LeaderChangeTracker();
 
-/** The pane that selects a column of the map, and lists the partitions with their queues and topics. */
+/**
+ * The pane that selects a column of the map, and lists the partitions with their queues and topics.
+ */
 export class PartitionPane implements Pane {
   /** The position of the selected partition, which is also its number. */
   index = 0;

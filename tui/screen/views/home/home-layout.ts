@@ -13,7 +13,9 @@ import { subscriptionsMax } from './topic-tree.ts';
 
 type Totals = Pick<Stats['node'], 'queues' | 'topics' | 'subscriptions'>;
 
-/** The rows that an incident's details need at a width, without the border: at least, and for all. */
+/**
+ * The rows that an incident's details need at a width, without the border: at least, and for all.
+ */
 type RowsAt = (width: number) => { readonly least: number; readonly all: number };
 
 /** The content of the top band. `unknown` is a list of incidents that is loading or has failed. */

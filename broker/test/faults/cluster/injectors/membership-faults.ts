@@ -33,7 +33,9 @@ export const nodeDrained: Fault = async (storm, random) => {
   return draining(storm, node, `${node.name} for ${ms} ms`, () => storm.endure(ms));
 };
 
-/** Drains a node until it holds no replicas, and removes it. A small cluster first gets a new node. */
+/**
+ * Drains a node until it holds no replicas, and removes it. A small cluster first gets a new node.
+ */
 export const nodeReplaced: Fault = oneAtATime(async (storm, random) => {
   const node = anyRemovable(storm, random);
   if (node === undefined || !ensureSpareNode(storm)) {

@@ -178,7 +178,7 @@ export function inSync(client: Chasqui): Promise<Cluster> {
     const map = await client.cluster();
     return map.underReplicated === 0 && map.nodes.every(({ live }) => live) && map;
   };
-  return waitUntil('all copies are in sync', check, { deadlineMs: 120_000 });
+  return waitUntil('all replicas are in sync', check, { deadlineMs: 120_000 });
 }
 
 export function startCluster(scale: Scale, ...cluster: Parameters<typeof clusterSettings>) {

@@ -111,7 +111,7 @@ function findingsOf(records: readonly Incident[], queues: number, lateAt: number
   const bytes = (queues * JSON.stringify(examined).length) / examined.length;
   return [
     {
-      what: 'until all have findings, at this pace',
+      what: 'until all have findings, at this rate',
       value: (measuredMs + leftMs) / 1_000,
       unit: 's',
     },

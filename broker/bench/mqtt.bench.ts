@@ -33,7 +33,7 @@ async function openSocket(
     socket.write(codec.generate(packet));
     const [response] = await once(socket, 'data');
     if (response.at(-1) !== 0) {
-      throw new Error(`${packet.cmd} was answered with ${response.toString('hex')}`);
+      throw new Error(`${packet.cmd} got the response ${response.toString('hex')}`);
     }
   };
   await ask({

@@ -120,7 +120,7 @@ async function enter(nodes: readonly string[]): Promise<Chasqui> {
 
 /** The number of changes of leader in all partitions, since the cluster was created. */
 async function countElections(client: Chasqui): Promise<number> {
-  const { partitions } = await waitUntil('a node answers', () => client.cluster(), rarely);
+  const { partitions } = await waitUntil('a node responds', () => client.cluster(), rarely);
   return sumOf(partitions, ({ leaderEpoch }) => leaderEpoch - 1);
 }
 

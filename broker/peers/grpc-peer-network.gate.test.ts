@@ -197,9 +197,9 @@ test('nodes exchange their clocks and free disk space', () =>
     async (peers) => {
       const { a, b } = peers;
       await connected(peers);
-      await until('a heard', () => a.network.vitals.get('b')?.freeBytes === 77);
+      await until('a has the vitals of b', () => a.network.vitals.get('b')?.freeBytes === 77);
       await until(
-        'b heard',
+        'b has the vitals of a',
         () => Math.abs((b.network.vitals.get('a')?.clock ?? 0) - Date.now()) < 60_000,
       );
       b.network.close();
@@ -460,7 +460,7 @@ test('a stream of a node that is not known, or has another address, is refused u
       async ({ isWelcome, write }) => {
         await until('it is welcome', isWelcome);
         write(encodeMessage(3, { type: 'fenced', leaderEpoch: 1 }));
-        await until('it is heard', () => b.received.includes('a 3 fenced'));
+        await until('it is received', () => b.received.includes('a 3 fenced'));
       },
     );
   } finally {

@@ -43,7 +43,7 @@ test('a killed peer is noticed at once, and its open calls may have been receive
     });
     child.kill('SIGKILL');
     await waitUntil('it is missed', () => a.received.includes('disconnected b'), { everyMs: 5 });
-    await waitUntil('the caller hears so', () => failure !== undefined, { everyMs: 5 });
+    await waitUntil('the caller sees the failure', () => failure !== undefined, { everyMs: 5 });
     assert.ok((failure as PeerUnreachable).mayHaveArrived);
     const later = await a.network.call('b', { type: 'catalogEnd' }).catch((error) => error);
     assert.instance(later, PeerUnreachable);

@@ -41,7 +41,7 @@ test("small responses and other users' responses pass a user's queue, and small 
   while (count < 10_000 && budget.open('ana').reserve(60_000) > 0) {
     count += 1;
   }
-  assert.ok(count > 100 && count < 1_000, `${count} answers`);
+  assert.ok(count > 100 && count < 1_000, `${count} responses`);
 });
 
 test('a wait ends at its deadline with the name of the budget, or when its caller leaves', async () => {

@@ -47,7 +47,7 @@ function withRenewal(pollMs: number, body: (rig: Rig) => Promise<void> | void): 
 
 test('a certificate is reloaded when a file changes, and an invalid one is reported', () =>
   withRenewal(20, async ({ key, logged, taken }) => {
-    await waitUntil('it is told', () => {
+    await waitUntil('it is reported', () => {
       // A change before the watcher's first poll goes unnoticed.
       writeFileSync(key, 'rubbish');
       return logged.length > 0;

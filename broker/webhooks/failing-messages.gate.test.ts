@@ -127,8 +127,8 @@ for (const [name, failure, options] of [
   ['hangs, with order by key', hang, { ordered: 'key' }],
   ['hangs, with a rate', hang, { rate: '1/s' }],
   ['closes the connection', reset, {}],
-  ['answers 500', { status: 500 }, { webhookConcurrency: 1 }],
-  ['answers 504', { status: 504 }, {}],
+  ['responds with 500', { status: 500 }, { webhookConcurrency: 1 }],
+  ['responds with 504', { status: 504 }, {}],
 ] as const) {
   test(`eight messages let fifty others pass and become dead letters, if the target ${name}`, () =>
     withSimulatedTarget(options, async (scene) => {

@@ -59,7 +59,10 @@ test('the lease time is the timeout of a request', () =>
   withOpenRequests(async (rig, target, webhooks) => {
     rig.clock.tick(leaseMs - 1);
     target.requests[0]!.response.end();
-    await waitUntil('the answered message is acked', async () => (await countsOf(rig)).acked === 1);
+    await waitUntil(
+      'the message with a response is acked',
+      async () => (await countsOf(rig)).acked === 1,
+    );
     rig.clock.tick(1);
     await waitUntil('the other message is dead', async () => (await countsOf(rig)).dead === 1);
     const { items } = await rig.router.queues.browse(ana, 'q', { state: 'dead', limit: 1 });
@@ -72,7 +75,10 @@ test('a stop lets open requests finish for 4 s, and then releases their messages
     const closed = webhooks.close();
     rig.clock.tick(3_999);
     target.requests[0]!.response.end();
-    await waitUntil('the answered message is acked', async () => (await countsOf(rig)).acked === 1);
+    await waitUntil(
+      'the message with a response is acked',
+      async () => (await countsOf(rig)).acked === 1,
+    );
     rig.clock.tick(1);
     await closed;
     const { ready, dead } = await countsOf(rig);

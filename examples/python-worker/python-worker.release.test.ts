@@ -53,7 +53,7 @@ test("a failed job waits for the queue's retry delay or a growing one, with its 
     await rig.admin.messages.ended(id, { timeoutMs: 60_000 });
     const [dead] = (await jobs.browse({ state: 'dead' })).messages;
     assert.is(dead!.error, `ValueError: ?${'€'.repeat(337)}`);
-    assert.ok(Date.now() - Date.parse(`${dead!.publishedAt}`) >= 3_000, 'it pauses 1 s and 2 s');
+    assert.ok(Date.now() - Date.parse(`${dead!.publishedAt}`) >= 3_000, 'it waits 1 s and 2 s');
 
     await rig.admin.queues.update('jobs', { retryDelayMs: 3_600_000 });
     await jobs.send({ payload: { order: 2, ms: 60_000 } });

@@ -68,7 +68,7 @@ const scenarios: Readonly<Record<string, (fileOf: FileOf) => Promise<void>>> = {
       assert.is(second.lines.at(-1), '3 received');
     }),
 
-  'orders are sent as events, and the reader comes again when the node was away': (fileOf) =>
+  'orders are sent as events, and the reader comes again when the node was unavailable': (fileOf) =>
     withExamples(
       fileOf,
       async (run, node, token) => {
@@ -79,7 +79,7 @@ const scenarios: Readonly<Record<string, (fileOf: FileOf) => Promise<void>>> = {
         await waitUntil('those that wait are acked', async () => (await acked()) === 3);
         await node.restart();
         await waitUntil(
-          'it heard why',
+          'it learned why',
           () => events.count(/^the stream ended: .*"code":"shutting_down"/) === 1,
         );
         assert.is(await run('producer', 'orders', '2').end(), 0);

@@ -58,7 +58,7 @@ test('a node that starts after a crash signals a backup to end, and waits for th
     const startsBefore = lastStartSignal(path);
     const adapter = openStorage(`sqlite:${path}`);
     const opened = adapter.open();
-    await waitUntil('the backup is told', () => lastStartSignal(path) !== startsBefore);
+    await waitUntil('the backup is signalled', () => lastStartSignal(path) !== startsBefore);
     reader.close();
     await opened;
     assert.is((await adapter.read(1, 0, 9, unlimited)).length, 1);

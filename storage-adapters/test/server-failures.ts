@@ -103,7 +103,7 @@ function registerLostConnections(test: RegisterTest, server: () => Promise<TestS
       async (adapter) => {
         await appendThrough(adapter, 1, async () => {
           await rig.setReadOnly(true);
-          await waitUntil('the outage is told', () => reported.length > 0).finally(() =>
+          await waitUntil('the outage is reported', () => reported.length > 0).finally(() =>
             rig.setReadOnly(false),
           );
         });

@@ -311,7 +311,7 @@ test('responses cut off in a storm of sends and acks: every message is there exa
         }
       };
       await Promise.all(numbers(100).map(sender));
-      assert.ok(cuts > 5, `${cuts} answers were lost`);
+      assert.ok(cuts > 5, `${cuts} responses were lost`);
     });
     for (const queue of queues) {
       for (;;) {

@@ -97,7 +97,7 @@ test('no command passes control characters of a foreign server to a terminal', a
         said += 1;
       }
     }
-    assert.ok(said > 20, `${said} commands told what the node said`);
+    assert.ok(said > 20, `${said} commands printed what the node said`);
   } finally {
     server.close();
     server.closeAllConnections();

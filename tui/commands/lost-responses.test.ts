@@ -30,7 +30,7 @@ test('--if-not-exists and --if-exists succeed when the first response is lost', 
           stdin: password,
         });
         assert.is(exitCode, 0, `${command}: ${err}`);
-        assert.ok(lost.size > before, `${command} lost no answer`);
+        assert.ok(lost.size > before, `${command} lost no response`);
       }
     }),
   ));

@@ -52,7 +52,7 @@ export async function withCluster(body: (cluster: TestCluster) => Promise<void>)
           everyMs: 200,
         });
         await using client = await connect({ nodes, token });
-        await waitUntil('all copies are in sync', () => isSound(client), { everyMs: 200 });
+        await waitUntil('all replicas are in sync', () => isSound(client), { everyMs: 200 });
         await body({ address, token, directory, client, kill, start });
       } catch (error) {
         for (const [name, { err }] of processes) {

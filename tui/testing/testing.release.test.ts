@@ -48,7 +48,7 @@ for (const [how, last] of [
         detached: true,
       });
       const [[url]] = await Promise.all([once(child.stdout, 'data'), once(child, 'exit')]);
-      await waitUntil('the folder is removed', () => readdirSync(TMPDIR).length === 0);
+      await waitUntil('the directory is removed', () => readdirSync(TMPDIR).length === 0);
       assert.not(await responds(String(url).trim()));
     }));
 }

@@ -25,7 +25,7 @@ class Rig {
   ask<T>(call: (callback: (value: T) => void) => void): T {
     const results: T[] = [];
     call((value) => results.push(value));
-    assert.is(results.length, 0, 'answered within the call');
+    assert.is(results.length, 0, 'responded within the call');
     this.settle();
     assert.is(results.length, 1);
     return results[0]!;

@@ -34,7 +34,7 @@ export class ContractProcess {
 
   open(): this {
     this.coordinator.open((event) => this.events.push(event));
-    assert.is(this.events.length, 0, 'told within the call');
+    assert.is(this.events.length, 0, 'notified within the call');
     return this;
   }
 
@@ -42,15 +42,15 @@ export class ContractProcess {
   async ask<T>(what: string, call: (callback: (value: T) => void) => void): Promise<T> {
     const results: T[] = [];
     call((value) => results.push(value));
-    assert.is(results.length, 0, `${what}: answered within the call`);
+    assert.is(results.length, 0, `${what}: responded within the call`);
     await this.#until(what, () => results.length > 0);
-    assert.is(results.length, 1, `${what}: answered twice`);
+    assert.is(results.length, 1, `${what}: responded twice`);
     return results[0]!;
   }
 
   register(store: StoreIdentity): Promise<RegistrationOutcome> {
     const address = `${this.node}:7000`;
-    return this.ask('the registration is answered', (callback) =>
+    return this.ask('the registration gets a response', (callback) =>
       this.coordinator.register(store, address, callback),
     );
   }
@@ -89,13 +89,13 @@ export class ContractProcess {
   ): Promise<ProposalOutcome> {
     const living = Object.entries(alive).map(([node, incarnation]) => ({ node, incarnation }));
     const proposal = { version, record: sampleRecord(change), alive: living };
-    return this.ask('the proposal is answered', (callback) =>
+    return this.ask('the proposal gets a response', (callback) =>
       this.coordinator.propose(partition, proposal, callback, controllerEpoch),
     );
   }
 
   read(partition: number): Promise<VersionedRecord | undefined> {
-    return this.ask('the read is answered', (callback) =>
+    return this.ask('the read gets a response', (callback) =>
       this.coordinator.read(partition, true, callback),
     );
   }

@@ -157,7 +157,7 @@ const registration: readonly (readonly [string, Sentence])[] = [
     async ({ start }) => {
       const first = start('a');
       await first.register({ storageId: 's', bootSequence: 1, isNew: false });
-      await first.ask<void>('it is answered', (callback) =>
+      await first.ask<void>('it gets a response', (callback) =>
         first.coordinator.poison('another', () => callback()),
       );
       first.coordinator.close();
@@ -221,7 +221,7 @@ const registration: readonly (readonly [string, Sentence])[] = [
 
 const nodeLimit: readonly (readonly [string, Sentence])[] = [
   [
-    'only one of three new nodes gets the last place, and the others leave no trace',
+    'only one of three new nodes gets the last slot, and the others leave no trace',
     async ({ start }) => {
       const a = start('a');
       const rivals = ['b', 'c', 'd'].map(start);
@@ -235,7 +235,7 @@ const nodeLimit: readonly (readonly [string, Sentence])[] = [
     },
   ],
   [
-    'a node makes room once it is drained and stopped, and can still rejoin a full cluster',
+    'a node frees its slot once it is drained and stopped, and can still rejoin a full cluster',
     async ({ start, until }) => {
       const a = start('a');
       const b = start('b');
@@ -278,7 +278,7 @@ const changes: readonly (readonly [string, Sentence])[] = [
     },
   ],
   [
-    "a cluster's copies rise and never fall, and every process hears of it, also after a new session",
+    'the replication factor rises and never falls, and every process learns of it, also after a new session',
     async ({ start, until, expire }) => {
       const a = start('a');
       const b = start('b');
@@ -289,7 +289,7 @@ const changes: readonly (readonly [string, Sentence])[] = [
           a.coordinator.raiseReplicationFactor!(replicationFactor, callback),
         );
       const learnsOf = (replicationFactor: number) =>
-        until('b hears of it', () => b.last('cluster')?.cluster.copies === replicationFactor);
+        until('b learns of it', () => b.last('cluster')?.cluster.copies === replicationFactor);
       assert.is(await raise(2), 'refused');
       await a.create({ ...sampleCluster, copies: 1, minInSync: 1 }, new Map());
       assert.is(await raise(2), 'done');
@@ -411,10 +411,10 @@ const news: readonly (readonly [string, Sentence])[] = [
       await a.propose(1, 0, {});
       b.coordinator.watch(1);
       b.coordinator.watch(1);
-      await until('it is told', () => b.versions(1).length > 0);
+      await until('it is notified', () => b.versions(1).length > 0);
       for (const version of [1, 2, 3]) {
         await a.propose(1, version, { nonce: `${version}` });
-        await until('the change is told', () => b.versions(1).at(-1) === version + 1);
+        await until('the change is reported', () => b.versions(1).at(-1) === version + 1);
       }
       assert.equal(b.last('record')!.versioned.record, sampleRecord({ nonce: '3' }));
       assert.equal(b.versions(1), [1, 2, 3, 4]);
@@ -429,12 +429,12 @@ const news: readonly (readonly [string, Sentence])[] = [
       await b.join();
       b.coordinator.watch(1);
       await until(
-        'it has heard of both',
+        'it has learned of both',
         () => b.sees('a') !== undefined && b.sees('b') !== undefined,
       );
       assert.equal(b.versions(1), []);
       await a.propose(1, 0, {});
-      await until('it is told', () => b.versions(1).length > 0);
+      await until('it is notified', () => b.versions(1).length > 0);
     },
   ],
   [
@@ -451,14 +451,14 @@ const news: readonly (readonly [string, Sentence])[] = [
       const placements = () => b.eventsOf('placement').length;
       let before = placements();
       await a.propose(1, 0, {});
-      await until('the record is heard of', () => placements() > before);
+      await until('the record is reported', () => placements() > before);
       before = placements();
       await a.propose(1, 1, { nonce: 'no move' });
       await a.setDraining('a', true);
-      await until('what came after it is heard of', () => b.sees('a')?.isDraining === true);
+      await until('what came after it is reported', () => b.sees('a')?.isDraining === true);
       assert.is(placements(), before);
       await a.propose(1, 2, { nonce: 'a move', replicas: ['a', 'b', 'c'] });
-      await until('the move is heard of', () => placements() > before);
+      await until('the move is reported', () => placements() > before);
     },
   ],
   [
@@ -530,7 +530,7 @@ const news: readonly (readonly [string, Sentence])[] = [
     },
   ],
   [
-    'no event or answer arrives after close',
+    'no event or response arrives after close',
     async ({ start, until }) => {
       const a = start('a');
       const b = start('b');
@@ -561,10 +561,10 @@ const sessions: readonly (readonly [string, Sentence])[] = [
       await b.join();
       await a.propose(1, 0, {});
       a.coordinator.watch(1);
-      await until('it is told', () => a.versions(1).length > 0);
+      await until('it is notified', () => a.versions(1).length > 0);
       const told = a.events.length;
       await expire(a.coordinator);
-      await until('it is told again', () => a.versions(1).length > 1);
+      await until('it is notified again', () => a.versions(1).length > 1);
       const after = a.last('registered')!.incarnation;
       assert.is(after, 'store-of-a-1-2');
       const news = a.events
@@ -597,7 +597,7 @@ const sessions: readonly (readonly [string, Sentence])[] = [
           version = records.get(1)?.version;
         });
       });
-      await until('the read is answered', () => version !== undefined);
+      await until('the read gets a response', () => version !== undefined);
       assert.is(version, 2);
     },
   ],
@@ -623,7 +623,7 @@ const sessions: readonly (readonly [string, Sentence])[] = [
       await expire(first.coordinator, async () => {
         await second.register({ storageId: 's', bootSequence: 2, isNew: false });
       });
-      await until('it is told', () => first.eventsOf('superseded').length > 0);
+      await until('it is notified', () => first.eventsOf('superseded').length > 0);
       assert.is(first.eventsOf('registered').length, 0);
       assert.is(second.eventsOf('superseded').length, 0);
     },

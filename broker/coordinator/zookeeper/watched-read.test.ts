@@ -39,7 +39,7 @@ test('a failed read is reported, and the next read still runs', async () => {
   const { watched, reads, failures } = rig();
   watched.refresh();
   reads[0]!.reject(new Error('lost'));
-  await waitUntil('it is told', () => failures.length === 1);
+  await waitUntil('the failure is reported', () => failures.length === 1);
   watched.refresh();
   assert.is(reads.length, 2);
 });

@@ -56,11 +56,11 @@ test('a session outlives the server that leads', () =>
     );
     // A server may still drop its connections after the election.
     await waitUntil(
-      'a write is answered',
+      'a write gets a response',
       async () => (await a.propose(1, 1, {}, { alive })) !== 'unknown',
     );
     assert.is((await a.read(1))?.version, 2);
-    await until('it is told', () => b.versions(1).at(-1) === 2);
+    await until('it is notified', () => b.versions(1).at(-1) === 2);
     for (const each of [a, b]) {
       assert.not(states(each).includes('expired'), each.node);
     }
@@ -74,7 +74,7 @@ test('without a quorum outcomes are unknown; afterwards nodes register again and
     await b.join();
     await a.propose(1, 0, {});
     b.coordinator.watch(1);
-    await until('it is told', () => b.versions(1).length === 1);
+    await until('it is notified', () => b.versions(1).length === 1);
     const [first, second] = ensemble.servers;
     await first!.kill();
     await second!.kill();
@@ -85,12 +85,12 @@ test('without a quorum outcomes are unknown; afterwards nodes register again and
     second!.start();
     await ensemble.ready();
     await until('both are back', () => [a, b].every((each) => states(each).at(-1) === 'reachable'));
-    await until('it is told again', () => b.versions(1).length === 2);
+    await until('it is notified again', () => b.versions(1).length === 2);
     assert.is(
       await a.propose(1, 1, {}, { alive: { a: a.last('registered')!.incarnation } }),
       'done',
     );
-    await until('the change is told', () => b.versions(1).at(-1) === 2);
+    await until('the change is reported', () => b.versions(1).at(-1) === 2);
   }));
 
 test('a write with a lost response has an unknown outcome, and the record is reported again', () =>
@@ -99,12 +99,12 @@ test('a write with a lost response has an unknown outcome, and the record is rep
     await a.join();
     await a.propose(1, 0, {});
     a.coordinator.watch(1);
-    await until('it is told', () => a.versions(1).length === 1);
+    await until('it is notified', () => a.versions(1).length === 1);
     linksOf(a.coordinator)[0]!.loseResponseTo((request) =>
       request.includes('the nonce of the change'),
     );
     assert.is(await a.propose(1, 1, { nonce: 'the nonce of the change' }), 'unknown');
-    await until('it is told', () => a.versions(1).at(-1) === 2);
+    await until('it is notified', () => a.versions(1).at(-1) === 2);
     assert.is(a.last('record')!.versioned.record.nonce, 'the nonce of the change');
     assert.equal(states(a), ['reachable', 'suspended', 'reachable']);
   }));
@@ -249,7 +249,7 @@ test('a replaced process must stop, even while its session lasts', () =>
     const second = start('a');
     await first.join('s');
     await second.register({ storageId: 's', bootSequence: 2, isNew: false });
-    await until('it is told', () => first.eventsOf('superseded').length > 0);
+    await until('it is notified', () => first.eventsOf('superseded').length > 0);
     assert.is(first.eventsOf('superseded').length, 1);
     assert.is(second.eventsOf('superseded').length, 0);
   }));
@@ -266,7 +266,7 @@ test('two hundred records can be read and watched', () =>
     for (const partition of partitions) {
       a.coordinator.watch(partition);
     }
-    await until('all are told', () =>
+    await until('all are notified', () =>
       partitions.every((partition) => a.versions(partition).length > 0),
     );
     assert.equal([...(await a.readAll()).keys()], partitions);

@@ -42,7 +42,7 @@ async function fate(asked: Promise<unknown>): Promise<string> {
       result = error instanceof ZooKeeperUnreachable ? 'unknown' : String(error);
     },
   );
-  return waitUntil('it is answered or given up', () => result, { everyMs: 5 });
+  return waitUntil('it gets a response or is given up', () => result, { everyMs: 5 });
 }
 
 test('a change of version 0 is refused when the znode has another one', () =>
@@ -141,7 +141,7 @@ test('a request without a connection fails at once and is never sent later', () 
     const session = await rig.reachable();
     rig.setLinks('refuse');
     rig.cutAll();
-    await rig.until('it hears of it', () => rig.news.at(-1) === 'suspended');
+    await rig.until('the suspension is reported', () => rig.news.at(-1) === 'suspended');
     assert.is(await fate(set(session, 'late')), 'unknown');
     rig.setLinks('pass');
     await rig.until('it is reachable again', () => session.isReachable);
@@ -200,7 +200,7 @@ test('a session that is closed while it connects throws nothing and keeps no con
   withSessionRig(async (rig) => {
     rig.setLinks('hold');
     const session = rig.start();
-    await rig.until('it is answered', () =>
+    await rig.until('it gets a response', () =>
       rig.links.some(({ heldResponses }) => heldResponses > 0),
     );
     session.close();
@@ -287,13 +287,13 @@ test('a watch fires when a znode is changed or created', () =>
     await session.read(path, changed);
     await session.read(path, changed);
     await set(session, 'one');
-    await rig.until('it is told', () => notifications > 0);
+    await rig.until('it is notified', () => notifications > 0);
     await set(session, 'two');
     await session.exists('/made', changed);
     await session.change([
       { type: 'create', path: '/made', data: Buffer.from('x'), isEphemeral: false },
     ]);
-    await rig.until('the other one is told', () => notifications === 2);
+    await rig.until('the other one is notified', () => notifications === 2);
   }));
 
 test.after(() => zookeeper.end());

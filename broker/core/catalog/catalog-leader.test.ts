@@ -65,7 +65,11 @@ test('a removal ends the grants for exactly the name, also those that were appen
   const removal = leader.append({ groupRemoved: { id: 1 } });
   leader.commit();
   assert.equal(leader.granted, ['eve/bills*']);
-  assert.equal(leader.replyTo(removal), { type: 'done', count: 5 }, 'the answer names the removal');
+  assert.equal(
+    leader.replyTo(removal),
+    { type: 'done', count: 5 },
+    'the response names the removal',
+  );
 });
 
 test('a removal that the state machine will ignore ends no grants', () => {

@@ -93,7 +93,7 @@ test('a conditional removal is ignored after the queue has changed', () => {
   assert.equal(
     altered.changesSince(0)?.map(({ offset }) => offset),
     [1, 2],
-    'no partition hears of it',
+    'no partition is notified',
   );
   altered.apply(4, { groupRemoved: { id: 1, ifDefinedAt: 2 } });
   assert.is(altered.queues.get('orders'), undefined);

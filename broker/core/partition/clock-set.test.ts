@@ -16,7 +16,7 @@ for (const [where, byMs] of [
     leader.setClock(byMs);
     leader.pass(19_000);
     assert.is(leader.group.returned.count, 0);
-    assert.is(grant!.lease.deadline, leader.now + 1_000, 'its end is told by the new date');
+    assert.is(grant!.lease.deadline, leader.now + 1_000, 'its end is reported with the new date');
     leader.pass(2_000);
     assert.is(leader.group.returned.count, 1);
   });

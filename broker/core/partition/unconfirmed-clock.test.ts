@@ -13,8 +13,8 @@ const farMs = 900_000;
  * true time. A leader that has seen no other clock has infinite doubt.
  */
 const doubts = [
-  { name: 'hears a clock that is ahead', aheadMs: farMs, doubtMs: farMs },
-  { name: 'hears a clock that is behind', aheadMs: 0, doubtMs: farMs },
+  { name: 'sees a clock that is ahead', aheadMs: farMs, doubtMs: farMs },
+  { name: 'sees a clock that is behind', aheadMs: 0, doubtMs: farMs },
   { name: 'is ahead and alone', aheadMs: farMs, doubtMs: Number.POSITIVE_INFINITY },
   { name: 'is behind and alone', aheadMs: -farMs, doubtMs: Number.POSITIVE_INFINITY },
 ];

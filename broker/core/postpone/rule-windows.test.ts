@@ -82,7 +82,7 @@ for (const [name, changeLeader] of Object.entries(plannedChanges)) {
     assert.not(leader.group.postponeRule!.handsOverWindow);
   });
 
-  test(`an even pace continues through ${name}`, () => {
+  test(`an even rate continues through ${name}`, () => {
     const leader = afterUpgrade();
     assert.is(countAfter(leader, 2.5 * minute), 3);
 

@@ -220,7 +220,7 @@ const testCode = (code: ErrorCode, name: string, body: () => Promise<void>): voi
 };
 
 for (const [code, provoke] of Object.entries(provocations) as [ErrorCode, Provoke][]) {
-  testCode(code, 'as a healthy node answers it', () =>
+  testCode(code, 'as a healthy node returns it', () =>
     withWorld(async (world) => assertCode(await provoke(world), code)),
   );
 }

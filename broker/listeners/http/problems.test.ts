@@ -274,7 +274,7 @@ test('bad input gets its code and, where a field is at fault, the field', () =>
       }
     }
     const failures = logged.filter(([level]) => level !== 'info');
-    assert.equal(failures, [], 'nothing of this is a fault of the broker');
+    assert.equal(failures, [], 'nothing of this is a bug in the broker');
   }));
 
 test('all problems of a body are reported at once', () =>

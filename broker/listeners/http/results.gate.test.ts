@@ -342,7 +342,7 @@ test('a result is shown to readers of the queue and to its sender, and a token i
     assert.is(
       (await response).refused[0].error.code,
       'message_not_found',
-      'the right ended during the wait',
+      'the permission ended during the wait',
     );
   }));
 

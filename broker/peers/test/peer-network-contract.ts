@@ -155,7 +155,7 @@ function testStream(promise: PromiseTest): void {
 }
 
 function testCalls(promise: PromiseTest): void {
-  promise('a call is answered by the other node, and nothing of it is shared', async (cluster) => {
+  promise('the other node responds to a call, and nothing of it is shared', async (cluster) => {
     const { a, b } = cluster;
     const report = {
       at: 1.5,
@@ -176,7 +176,7 @@ function testCalls(promise: PromiseTest): void {
     assert.equal(seen, { type: 'report', report });
   });
 
-  promise('an answer may be nothing at all, or a number', async (cluster) => {
+  promise('a response may be nothing at all, or a number', async (cluster) => {
     const { a, b } = cluster;
     for (const given of [undefined, 0, 12]) {
       b.handleCall = () => Promise.resolve(given);
@@ -241,11 +241,11 @@ function testCalls(promise: PromiseTest): void {
 }
 
 function testCallsWithoutResponse(promise: PromiseTest): void {
-  promise('a call to a node that nobody knows was not heard', async (cluster) => {
+  promise('a call to a node that nobody knows was not received', async (cluster) => {
     assertUnreachable(await settled(cluster, cluster.a.network.call('z', question)), false);
   });
 
-  promise('a call to a node that is gone was not heard', async (cluster) => {
+  promise('a call to a node that is gone was not received', async (cluster) => {
     await connected(cluster);
     await cluster.kill();
     await cluster.until('a knows', () => cluster.a.received.includes('disconnected b'));
@@ -253,7 +253,7 @@ function testCallsWithoutResponse(promise: PromiseTest): void {
   });
 
   promise(
-    'a call to a node that goes while it works on it may have been heard',
+    'a call to a node that goes while it works on it may have been received',
     async (cluster) => {
       const { a, b } = cluster;
       await connected(cluster);
@@ -271,7 +271,7 @@ function testCallsWithoutResponse(promise: PromiseTest): void {
   );
 
   promise(
-    'the callee hears that the caller waits no more, and what it says then still arrives',
+    'the callee learns that the caller waits no more, and what it says then still arrives',
     async (cluster) => {
       const { a, b } = cluster;
       const signals: AbortSignal[] = [];
@@ -326,7 +326,7 @@ function testSnapshots(promise: PromiseTest): void {
     assertUnreachable(await settled(cluster, rest()), true);
   });
 
-  promise('a snapshot of a node that nobody knows was not heard of', async (cluster) => {
+  promise('a snapshot of a node that nobody knows was not received', async (cluster) => {
     assertUnreachable(await settled(cluster, taken(cluster.a.network.snapshot('z', 3))), false);
   });
 }

@@ -72,7 +72,7 @@ test('a drain is suggested only if another node can take the replicas', () => {
     );
 
   assert.ok(suggestsDrain({ n4: { freeBytes: 2_000 * mebibyte } }));
-  assert.ok(suggestsDrain({ n4: {} }), 'unknown space counts as room');
+  assert.ok(suggestsDrain({ n4: {} }), 'unknown space counts as free space');
   assert.not(suggestsDrain({}));
   assert.not(suggestsDrain({ n4: { freeBytes: 700 * mebibyte } }));
   assert.not(suggestsDrain({ n4: { draining: true } }));

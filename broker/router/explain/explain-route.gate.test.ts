@@ -180,7 +180,7 @@ onNode(
   },
 );
 
-onNode('a client is explained as away, shared, mistyped or without the right', async (node) => {
+onNode('a client is explained as offline, shared, mistyped or without permission', async (node) => {
   await node.router.topics.create(admin, 'plant', { private: true });
   await node.call('PUT', '/grants/ana/plant', { rights: ['consume'] });
   const subscribe = async (clientId: string, filter: string, qos: 0 | 1 = 1) => {

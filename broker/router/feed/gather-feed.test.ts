@@ -87,7 +87,7 @@ test('messages of all nodes are merged in order, and any node continues from the
   assert.equal(
     times(await poll('n3', opened.cursor)),
     [2, 3, 4],
-    'an answer that was lost is given again',
+    'a response that was lost is sent again',
   );
   nodes.n1.came.push(5);
   assert.equal(times(await poll('n3', page.cursor)), [5]);
@@ -116,7 +116,7 @@ test('a frozen node delays neither the messages of others nor a disconnect', asy
   reader.abort();
   assert.equal(times(await left), []);
   Object.assign(nodes.n3, { isSilent: false, came: [2] });
-  assert.equal(times(await poll('n1', page.cursor)), [2], 'its place is kept');
+  assert.equal(times(await poll('n1', page.cursor)), [2], 'its position is kept');
 });
 
 test('a node that joins causes a gap and is asked by the next call', async () => {

@@ -61,7 +61,7 @@ test('a feed shows only messages after its first poll, and consumes none', () =>
     assert.equal(
       texts(await poll(rig, { cursor })),
       ['a', 'b'],
-      'an answer that was lost is given again',
+      'a response that was lost is sent again',
     );
     assert.equal(texts(await poll(rig, { cursor: page.cursor })), []);
     assert.is((await rig.router.getQueue(ann, 'orders')).counts.ready, 3);

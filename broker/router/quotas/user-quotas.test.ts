@@ -89,7 +89,10 @@ test('a full quota refuses sends to its owner only, and an ack frees capacity', 
     await ana('POST', '/v1/queues/jobs/settle', {
       json: { ack: body.messages.map(({ lease }: never) => lease) },
     });
-    await teams.until('there is room', async () => (await teams.send('queues/jobs')) === 'stored');
+    await teams.until(
+      'there is capacity',
+      async () => (await teams.send('queues/jobs')) === 'stored',
+    );
   }));
 
 test('the retry of a stored message gets its receipt at a full quota', () =>

@@ -183,7 +183,7 @@ onNode('a large payload is cut, and its size is given', async (node) => {
   );
 });
 
-onNode('clients are listed as receivers by their filters and rights', async (node) => {
+onNode('clients are listed as receivers by their filters and permissions', async (node) => {
   await node.router.topics.create(admin, 'closed', { private: true });
   await node.call('PUT', grantPath('ana', 'closed/a/#'), { rights: ['consume'] });
   const filters = {

@@ -20,7 +20,7 @@ test('reads for followers run one at a time, urgent ones first, and take half of
   open[0]!();
   await settled();
   clock.tick(39);
-  assert.equal(begun, [900], 'a pause as long as the read');
+  assert.equal(begun, [900], 'a delay as long as the read');
   clock.tick(1);
   assert.equal(begun, [900, 20]);
   open[1]!();

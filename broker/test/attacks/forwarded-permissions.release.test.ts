@@ -52,7 +52,7 @@ test('every node refuses a caller without the permission, whichever node leads t
     ];
     const document = (await (await fetch(`${first.address}/openapi.json`)).json()) as object;
     await noneAccepted(
-      'calls of people without the right to them, at each of three nodes',
+      'calls of people without permission for them, at each of three nodes',
       permissionCases(document).flatMap((one) =>
         callers
           .filter((caller) => !one.isPermitted(caller))

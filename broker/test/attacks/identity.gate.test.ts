@@ -57,7 +57,7 @@ test('every protected route refuses a missing, logged-out or expired token and a
     );
     assert.ok(calls.length > 40);
     await noneAccepted(
-      'calls without a right to them',
+      'calls without permission for them',
       calls.flatMap(([method, path]) =>
         Object.entries(tokens).map(([who, token]) => ({
           name: `${method} ${path} by ${who}`,

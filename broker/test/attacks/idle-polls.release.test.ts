@@ -126,7 +126,7 @@ test(`${count} receivers that wait keep nobody else from working, one more is re
     assert.is(
       ((await received.json()) as { messages: unknown[] }).messages.length,
       50,
-      'another user has room',
+      'another user has capacity',
     );
 
     const began = performance.now();
@@ -134,7 +134,7 @@ test(`${count} receivers that wait keep nobody else from working, one more is re
     console.log(`the node stopped within ${(performance.now() - began).toFixed()} ms`);
     const gotEmptyResponse = ({ lastResponse }: IdlePoll) =>
       /^HTTP\/1.1 200 .*\{"messages":\[\]\}$/s.test(lastResponse);
-    await waitUntil('all have heard that there is nothing', () => polls.every(gotEmptyResponse));
+    await waitUntil('all have an empty response', () => polls.every(gotEmptyResponse));
   }));
 
 test.run();

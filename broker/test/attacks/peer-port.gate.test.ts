@@ -87,7 +87,7 @@ test('a peer outside the cluster can neither depose a leader nor get a response'
         );
         assert.is(handled, 0);
         await withRawPeer({ node: 'b', address: b.network.address }, good, async (peer) => {
-          assert.ok(await isLetIn(peer), 'the node itself is heard');
+          assert.ok(await isLetIn(peer), 'the node itself is let in');
           await waitUntil('so is its epoch', () => b.received.includes('a 1 fenced'));
         });
       } finally {

@@ -58,7 +58,7 @@ test('every route refuses exactly the callers that lack the permission', () =>
       tried.push(...own);
     }
     await noneAccepted(
-      'calls of people without the right to them',
+      'calls of people without permission for them',
       tried
         .filter(({ isPermitted }) => !isPermitted)
         .map(({ name, refused }) => ({ name, isAccepted: async () => !refused })),

@@ -124,7 +124,7 @@ class Scene {
 
 const untilResponded = (sockets: readonly Socket[]) =>
   waitUntil(
-    'the node has answered',
+    'the node has responded',
     () => sockets.every((socket) => socket.readableLength > 0),
     slowly,
   );

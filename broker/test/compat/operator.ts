@@ -95,7 +95,7 @@ export class Operator {
   }
 
   async status(node: ServedNode): Promise<Cluster> {
-    return waitUntil('the node answers', () => this.#callAt(node)('GET', '/v1/cluster'));
+    return waitUntil('the node responds', () => this.#callAt(node)('GET', '/v1/cluster'));
   }
 
   until(what: string, node: ServedNode, isSo: (status: Cluster) => boolean): Promise<true> {

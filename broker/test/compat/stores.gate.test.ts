@@ -98,7 +98,7 @@ test('a data directory of format 1 (commit 1e71801) opens with everything that w
       assert.equal([...bytes!.bytes()], [0, 255, 1]);
 
       const [bill] = await take(bob.queue('bills'), 1);
-      assert.equal(bill!.json(), { amount: 5 }, 'bob was given the right to a private queue');
+      assert.equal(bill!.json(), { amount: 5 }, 'bob was given permission for a private queue');
       assert.ok((await ana.queue('mail').info()).paused);
       const [sale] = await take(ana.subscription('eu'), 1);
       assert.equal(sale!.json(), { n: 10 });

@@ -30,7 +30,7 @@ const program = new Command('npm run faults --')
     false,
   )
   .option('--mqtt', 'add MQTT clients of all QoS levels, with sessions and wills', false)
-  .option('--quiet', 'do not tell what happens', false)
+  .option('--quiet', 'do not print what happens', false)
   .allowExcessArguments(false)
   .showHelpAfterError()
   .parse();

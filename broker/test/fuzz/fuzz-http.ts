@@ -107,7 +107,7 @@ export async function fuzzHttp(
       const request = aimed(drawn, isAimed);
       const { status, text } = await caller.call(request).catch((cause) => {
         throw new Error(
-          `No answer (${cause.cause ?? cause}), seed ${seed}: ${JSON.stringify(request)}`,
+          `No response (${cause.cause ?? cause}), seed ${seed}: ${JSON.stringify(request)}`,
           { cause },
         );
       });

@@ -137,7 +137,7 @@ const largerThanHistory = flood(
 );
 
 const oneNameSlow: Incident = {
-  name: 'one job name becomes slow and holds all places',
+  name: 'one job name becomes slow and holds all slots',
   async stage(scene) {
     await scene.client.queues.create({ name: 'deploys', lateAfterMs: 3_000 });
     let updateMs = 10;

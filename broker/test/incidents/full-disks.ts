@@ -23,7 +23,7 @@ function fillDisk(disk: string, leftBytes: number): void {
 }
 
 const untilSpaceIsFree = () =>
-  waitUntil('the disk has room', async () => !(await type('why')).text.includes('is full'));
+  waitUntil('the disk has free space', async () => !(await type('why')).text.includes('is full'));
 
 const fullDisk: DiskIncident = {
   name: 'a full disk',

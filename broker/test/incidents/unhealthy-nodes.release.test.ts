@@ -215,7 +215,7 @@ const titleOf = ({ name }: { name: string }) =>
   `${name}: why, the status and home name the cause and nothing else, and their advice repairs it`;
 
 row(
-  'a healthy cluster has no sick node under heavy load, in a rolling restart or during a drain',
+  'a healthy cluster has no unhealthy node under heavy load, in a rolling restart or during a drain',
   missing,
   () =>
     onCluster(async (scene, { cluster }) => {

@@ -179,7 +179,7 @@ export const cutAmongFive: NodeHealthIncident = {
       );
     };
     const { partition, replicas } = await waitUntil(
-      'the new nodes have their copies',
+      'the new nodes have their replicas',
       findSettled,
       slowly,
     );

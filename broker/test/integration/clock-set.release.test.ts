@@ -41,7 +41,7 @@ for (const [where, seconds] of [
       const { headers } = await fetch(`${node.address}/healthz`);
       assert.ok(
         Math.abs(Date.parse(headers.get('date')!) - Date.now()) < 600_000,
-        "answers have the node's time",
+        "responses have the node's time",
       );
       assert.is((await poll).length, 0);
       assert.is((await receive('leased', 20_000)).length, 1, 'the lease has ended');

@@ -125,7 +125,7 @@ test('a node that was alone brings its messages along, and they survive its disk
     await alone.kill('SIGTERM');
     await rig.start('n1');
     await Promise.all([rig.start('n2'), rig.start('n3')]);
-    await waitUntil('every partition has three copies in sync', async () => {
+    await waitUntil('every partition has three replicas in sync', async () => {
       const { partitions } = await rig.map('n1');
       return partitions.every(
         ({ replicas }) => replicas.filter(({ inSync }) => inSync).length === 3,

@@ -161,7 +161,7 @@ const singleRules = {
   'extends leases during an outage, and counts an ack from that time': keepsRunningJobs,
   'stops during an outage, and waits when it starts in one': stopsAndStartsInOutage,
   'ends at a refused password, and starts again without a question': endsAtRefusedPassword,
-  'remembers a loss until it is accepted, also with a new data folder': remembersLoss,
+  'remembers a loss until it is accepted, also with a new data directory': remembersLoss,
 };
 
 const names = ['n1', 'n2', 'n3'];

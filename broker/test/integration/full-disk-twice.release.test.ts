@@ -88,7 +88,7 @@ class Scene {
 
     const isHealthy = async () => (await this.#diskCauses()).length === 0;
     await waitUntil(
-      'the disk has room',
+      'the disk has free space',
       async () => {
         const purgedBytes = (await this.#store.purgeBinaryLog?.()) ?? 0;
         return purgedBytes < mebibyte && isHealthy();
@@ -99,7 +99,7 @@ class Scene {
 
     await this.#node.kill('SIGTERM');
     await this.#node.restart();
-    await waitUntil('the restart knows the room too', isHealthy);
+    await waitUntil('the restart knows the free space too', isHealthy);
     await waitUntil('sends work again', () => this.#sendOrder('a later order'));
   }
 

@@ -59,7 +59,7 @@ function readMessage(stream: Readable): Promise<void> {
     });
     stream
       .on('error', reject)
-      .on('close', () => reject(new Error(`the answer ended after ${bytes} bytes`)));
+      .on('close', () => reject(new Error(`the response ended after ${bytes} bytes`)));
   });
 }
 
@@ -310,7 +310,7 @@ test('connections that read nothing are closed while others wait, and sends go o
     socket.write(asked);
   }
   await waitUntil(
-    'answers begin',
+    'responses begin',
     () => deaf.filter(({ readableLength }) => readableLength > 0).length > 4,
     slowly,
   );

@@ -41,7 +41,7 @@ test('a controller with a slow disk gives up its roles and its replicas, and sta
     await waitUntil('the slow node is out', isOut, { seen: () => rig.map(fast) });
 
     await rig.nodes.get(dying)!.kill('SIGKILL');
-    await waitUntil('a send is confirmed with the slow copy', send, slowly);
+    await waitUntil('a send is confirmed with the slow replica', send, slowly);
   }));
 
 test.run();

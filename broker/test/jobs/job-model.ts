@@ -219,7 +219,7 @@ export class JobModel {
       const waitMs = job.dueAt - this.now;
       assert.ok(
         waitMs >= least && waitMs <= most,
-        `${job.offset} pauses for ${waitMs} ms, not ${least} to ${most}`,
+        `${job.offset} is delayed for ${waitMs} ms, not ${least} to ${most}`,
       );
     }
   }

@@ -185,7 +185,7 @@ function store(
   fields: JobOptions & Pick<Job, 'owner' | 'size'>,
   delayMs: number,
 ): Job {
-  assert.type(result, 'number', `the send is answered with ${result}`);
+  assert.type(result, 'number', `the send returns ${result}`);
   const { now } = model;
   const job: Job = {
     ...fields,

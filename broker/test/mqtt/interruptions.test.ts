@@ -185,7 +185,7 @@ scenario(
       await client.subscribe('away', { qos: 0 });
       client.socket.end();
       const info = () => node.router.clients.get(admin, 'ana', `away${qos}`);
-      await waitUntil('it is away', async () => !(await info()).connected);
+      await waitUntil('it is offline', async () => !(await info()).connected);
       assert.is((await info()).why.join().includes('collect nothing'), qos === 0);
     }
   },

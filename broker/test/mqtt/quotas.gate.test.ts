@@ -229,7 +229,7 @@ test('a connection beyond the quota is refused, but a client may replace its own
     );
     await again.disconnect();
     await waitUntil(
-      'there is room',
+      'there is capacity',
       async () => (await node.connect({ clientId: 'b' })).connack?.reasonCode === 0,
     );
   }));

@@ -185,7 +185,7 @@ test('the settings of a node set the window, and cap the expiry of sessions', ()
       60,
     );
     await (await node.connect({ protocolVersion: 4, clientId: 'old', clean: false })).disconnect();
-    const offline = await waitUntil('the client is away', async () => {
+    const offline = await waitUntil('the client is offline', async () => {
       const view = await node.router.clients.get(admin, 'ana', 'old');
       return view.disconnectedAt !== undefined && view;
     });

@@ -139,7 +139,7 @@ scenario(
     const socket = connect(Number(new URL(node.url('http')).port), '127.0.0.1').pause();
     const request = `GET /v1/queues/large/messages HTTP/1.1\r\nhost: a\r\nauthorization: Bearer ${token}\r\n\r\n`;
     socket.write(request + request);
-    await waitUntil('the answer counts', () => answers.of('admin') > limits.payloadBytesMax);
+    await waitUntil('the response counts', () => answers.of('admin') > limits.payloadBytesMax);
     assert.equal(await node.call('POST', '/queues/large/receive', { waitMs: 100 }), {
       messages: [],
     });
@@ -205,7 +205,7 @@ scenario(
     await waitUntil('all filters are removed', () => removed.all >= filters.length);
     assert.ok(
       Math.max(added.most, removed.most) < 2 * timeSliceMax.steps,
-      `${added.most} and ${removed.most} in a turn`,
+      `${added.most} and ${removed.most} in one tick`,
     );
   },
 );
@@ -228,7 +228,7 @@ scenario(
     for (const reader of readers) {
       assert.equal(await reader.payloads(1_000), numbers(1_000));
     }
-    assert.ok(offered.most < 25_000, `${offered.most} in a turn`);
+    assert.ok(offered.most < 25_000, `${offered.most} in one tick`);
   },
 );
 

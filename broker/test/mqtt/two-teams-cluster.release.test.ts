@@ -121,7 +121,7 @@ const mistakes: Record<string, (teams: Teams) => Promise<void>> = {
     });
   },
 
-  async 'publishing without a right'({ eva }) {
+  async 'publishing without permission'({ eva }) {
     await (await eva.connect({ protocolVersion: 4, clientId: 'lamp' })).publish(
       'lab.sensors/data',
       'forged',

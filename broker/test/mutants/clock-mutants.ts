@@ -21,7 +21,7 @@ export const clockMutants: readonly Mutant[] = [
     killer: { test: 'time/node-clock.test' },
   },
   {
-    name: 'clocks: a member that hears nobody follows its machine',
+    name: 'clocks: a member that sees no peer follows its machine',
     find: 'if (this.#peers.length === 0 && !this.#decidesAlone) { return undefined; }',
     replace: '',
     killer: { test: 'time/node-clock.test' },

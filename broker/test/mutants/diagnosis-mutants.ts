@@ -45,7 +45,7 @@ export const diagnosisMutants: readonly Mutant[] = [
     killer: { test: 'router/diagnosis/lateness.gate' },
   },
   {
-    name: 'diagnosis: the time without workers counts towards their pace',
+    name: 'diagnosis: the time without workers counts towards their rate',
     find: 'ready === 0 || workerMs === readings[index - 1]?.workerMs',
     replace: 'ready === 0 || workerMs < -index',
     killer: { test: 'diagnosis/allowances.test' },
@@ -63,7 +63,7 @@ export const diagnosisMutants: readonly Mutant[] = [
     killer: { test: 'diagnosis/incident-examiner.gate' },
   },
   {
-    name: 'diagnosis: a new leader ignores the recorded figures of before',
+    name: 'diagnosis: a new leader ignores the stats recorded earlier',
     find: 'if (own.some(({ openIncidents }) => openIncidents)) {',
     replace: 'if (own.length < 0) {',
     killer: { test: 'diagnosis/incident-examiner.gate' },

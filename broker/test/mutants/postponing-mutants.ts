@@ -21,7 +21,7 @@ export const postponingMutants: readonly Mutant[] = [
     killer: { test: 'rule-conditions.gate' },
   },
   {
-    name: 'postponing: a flood is released too late for the pace of the workers',
+    name: 'postponing: a flood is released too late for the speed of the workers',
     find: 'timeFor(rest) * safetyFactor >= lifeMs',
     replace: 'timeFor(1) * safetyFactor >= lifeMs',
     killer: { test: 'rule-conditions.gate' },
@@ -45,19 +45,19 @@ export const postponingMutants: readonly Mutant[] = [
     killer: { test: 'rule-changes.test' },
   },
   {
-    name: 'postponing: the pace ignores the rate of the queue',
+    name: 'postponing: the release rate ignores the rate of the queue',
     find: 'keyMs, byRate(count))',
     replace: 'keyMs, 0)',
     killer: { test: 'rule-twin.gate' },
   },
   {
-    name: 'postponing: the pace ignores the keys',
+    name: 'postponing: the release rate ignores the keys',
     find: 'longestLine(group, expiring) * runMs',
     replace: '0',
     killer: { test: 'rule-twin.gate' },
   },
   {
-    name: 'postponing: the pace ignores how seldom a program asks',
+    name: 'postponing: the release rate ignores how seldom a program asks',
     find: 'runMs / slots, throughput.askMs',
     replace: 'runMs / slots, 0',
     killer: { test: 'rule-twin.gate' },

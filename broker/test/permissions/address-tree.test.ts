@@ -222,9 +222,10 @@ test('in random histories, the address tree has exactly the addresses that its r
         }
       } catch (error) {
         console.error(
-          [...history.steps, `Repeat with: SEEDS=${seed} npm test -- rights/address-tree`].join(
-            '\n',
-          ),
+          [
+            ...history.steps,
+            `Repeat with: SEEDS=${seed} npm test -- permissions/address-tree`,
+          ].join('\n'),
         );
         throw error;
       }

@@ -250,7 +250,11 @@ export class CollidingNames {
     };
     this.steps.push(`${person.name} joins ${member.share} as ${member.client}`);
     const connection = await person.connect({ clientId: member.client, ...stays });
-    assert.is(await connection.subscribe(member.share), 1, 'a user with the right was refused');
+    assert.is(
+      await connection.subscribe(member.share),
+      1,
+      'a user with the permission was refused',
+    );
     await connection.disconnect();
     this.#members.push({ ...member, subscription: (await this.#subscriptionOf(member))! });
   }

@@ -373,7 +373,7 @@ export class RandomHistory {
     for (const { kind, name } of body.marks) {
       assert.ok(
         mayChart(this.#model.find(kind, name)),
-        `a mark of ${name} reached ${describe(player)}`,
+        `a marker of ${name} reached ${describe(player)}`,
       );
     }
     const visible = [...this.#messages.values()].filter(

@@ -122,7 +122,7 @@ static void keep_name(int folder, int shadow, const char *name) {
   if (file.is_folder) {
     mkdirat(disk(), file.key, 0700);
     snprintf(target, sizeof target, "../%s", file.key);
-    must(symlinkat(target, shadow, ".new") == 0, "the name of a folder");
+    must(symlinkat(target, shadow, ".new") == 0, "the name of a directory");
   } else {
     int made = openat(disk(), file.key, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
     must(made >= 0 && close(made) == 0 && linkat(disk(), file.key, shadow, ".new", 0) == 0, "the name of a file");
@@ -133,7 +133,7 @@ static void keep_name(int folder, int shadow, const char *name) {
 
 static DIR *names_of(int folder) {
   DIR *names = fdopendir(openat(folder, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  must(names != NULL, "the names in a folder");
+  must(names != NULL, "the names in a directory");
   return names;
 }
 
@@ -141,7 +141,7 @@ static void keep_names(int folder, const char *key) {
   struct dirent *entry;
   mkdirat(disk(), key, 0700);
   int shadow = openat(disk(), key, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  must(shadow >= 0, "the shadow of a folder");
+  must(shadow >= 0, "the shadow of a directory");
   DIR *names = names_of(folder);
   while ((entry = readdir(names)) != NULL)
     if (strcmp(entry->d_name, ".") != 0 && strcmp(entry->d_name, "..") != 0) keep_name(folder, shadow, entry->d_name);

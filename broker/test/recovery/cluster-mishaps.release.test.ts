@@ -103,7 +103,7 @@ async function expectMissing(operator: Operator, node: string): Promise<void> {
   const token = await adminToken(address, operator.data('n1'));
   await using client = await connect({ nodes: [address], token, timeoutMs: patienceMs });
   const expect = (down: string, lacking: number) =>
-    waitUntil(`${lacking} partitions lack a copy`, async () => {
+    waitUntil(`${lacking} partitions are missing a replica`, async () => {
       const { nodes, underReplicated } = await client.cluster();
       return (
         nodes.flatMap(({ name, live }) => (live ? [] : [name])).join() === down &&

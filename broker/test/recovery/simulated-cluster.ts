@@ -90,7 +90,7 @@ export class SimulatedCluster extends Simulation {
   async at<T>(name: string, work: (router: Router) => Promise<T>): Promise<T> {
     const response = this.node(name).call(work);
     const ended = response.catch(() => {});
-    await this.wait('an answer', ended);
+    await this.wait('a response', ended);
     assert.equal(this.ledger.anomalies, []);
     return response;
   }

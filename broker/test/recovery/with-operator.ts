@@ -193,7 +193,7 @@ export class Operator {
   async inSync(): Promise<void> {
     await using client = await this.client();
     await waitUntil(
-      'all copies are in sync',
+      'all replicas are in sync',
       async () => (await client.cluster()).underReplicated === 0,
     );
   }

@@ -131,7 +131,7 @@ export class ReplicaCluster {
     if (highWatermark < before) {
       throw new ReplicaViolation(
         'stale read',
-        `${node.name} answers as of ${highWatermark}, ${before} were committed before`,
+        `${node.name} responds as of ${highWatermark}, ${before} were committed before`,
       );
     }
   }

@@ -35,7 +35,7 @@ function tokenOf(response: unknown): string {
 async function ask(address: string, path: string, request: unknown): Promise<unknown> {
   const { status, body } = await requestWithRetries('POST', `${address}${path}`, request);
   if (status >= 300) {
-    throw new Error(`POST ${path} answered ${status}: ${JSON.stringify(body)}`);
+    throw new Error(`POST ${path} responded with ${status}: ${JSON.stringify(body)}`);
   }
   return body;
 }

@@ -29,12 +29,12 @@ test('waitUntil fails at the deadline and names the condition and its last error
     throw new Error('refused');
   };
   try {
-    await waitUntil('the node answers', condition, { deadlineMs: 20, everyMs: 1 });
+    await waitUntil('the node responds', condition, { deadlineMs: 20, everyMs: 1 });
     assert.unreachable();
   } catch (error) {
     assert.is(
       (error as Error).message,
-      'gave up after 20 ms waiting until the node answers: refused',
+      'gave up after 20 ms waiting until the node responds: refused',
     );
     assert.is(((error as Error).cause as Error).message, 'refused');
   }

@@ -64,7 +64,7 @@ export async function withNode<T>(
       throw new Error('the closed node still says where it is');
     }
     if (await responds(address)) {
-      throw new Error(`the closed node still answers at ${address}`);
+      throw new Error(`the closed node still responds at ${address}`);
     }
     return result;
   });

@@ -15,7 +15,7 @@ class Cluster extends Simulation {
 
   async at<T>(node: string, work: (router: NodeRouter) => Promise<T>): Promise<T> {
     const response = this.nodes.get(node)!.call((router) => work(router as NodeRouter));
-    await this.wait('an answer', response);
+    await this.wait('a response', response);
     assert.equal(this.ledger.anomalies, []);
     return response;
   }

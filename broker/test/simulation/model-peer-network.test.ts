@@ -173,7 +173,7 @@ test('every call ends, however many messages are lost', async () => {
   const responded = outcomes.filter(({ value }) => value === 0).length;
   const lost = outcomes.filter(({ value }) => value instanceof PeerUnreachable).length;
   assert.is(responded + lost, 200);
-  assert.ok(responded > 50 && lost > 50, `${responded} answered, ${lost} lost`);
+  assert.ok(responded > 50 && lost > 50, `${responded} got a response, ${lost} lost`);
 });
 
 test('messages of a stream arrive in order, at nodes that are known', async () => {

@@ -58,7 +58,7 @@ test('under faults, a cluster that gets zones and more replicas loses nothing, a
     const isRaised = () =>
       [...coordinator.now.records.values()].every(({ record }) => record.minInSync === 2);
     await simulation.pass(
-      'three copies',
+      'three replicas',
       () => simulation.isServing() && isSpread(simulation, 3) && isRaised(),
     );
     assert.equal(ledger.anomalies, [], repeat);

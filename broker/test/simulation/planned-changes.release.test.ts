@@ -185,7 +185,7 @@ async function changeUnderLoad(seed: number): Promise<string[]> {
       'a change',
       Promise.all([moveLeader(), moveLeader(), restart(random.pick(names))]),
     );
-    await simulation.pass('all copies', () => simulation.isServing());
+    await simulation.pass('all replicas', () => simulation.isServing());
   }
   clients.isSending = false;
   await simulation.wait('the clients', running);

@@ -90,7 +90,7 @@ class Waiter {
   #record(id: string, [kind, isCorrect]: readonly [kind: string, isRight: boolean]): void {
     this.#seen.set(kind, (this.#seen.get(kind) ?? 0) + 1);
     if (!isCorrect) {
-      this.#simulation.ledger.report('miscounted', `the answer for ${id} is wrong: ${kind}`);
+      this.#simulation.ledger.report('miscounted', `the result for ${id} is wrong: ${kind}`);
     }
   }
 

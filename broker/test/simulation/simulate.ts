@@ -21,7 +21,7 @@ const values = seedCommand('simulate', 200)
   .option('--cluster', 'several nodes', false)
   .option(
     '--disasters',
-    'with --cluster: lose ZooKeeper, its path or all copies in every seed, not only in each fourth',
+    'with --cluster: lose ZooKeeper, its path or all replicas in every seed, not only in each fourth',
   )
   .option(
     '--restores',

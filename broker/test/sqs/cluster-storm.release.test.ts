@@ -70,7 +70,7 @@ class Storm {
         throw error;
       }
     };
-    return (await waitUntil('a node answers', attempt, slowly)).response;
+    return (await waitUntil('a node responds', attempt, slowly)).response;
   }
 
   async produce(QueueUrl: string, group: string): Promise<void> {

@@ -78,7 +78,7 @@ test('a feed may wait between its calls, and what comes meanwhile is in the next
         });
       }
       if (seen.length === 3) {
-        assert.not(hasTickEnded, 'one answer has no pause in it');
+        assert.not(hasTickEnded, 'one response has no delay in it');
         break;
       }
     }
@@ -88,7 +88,7 @@ test('a feed may wait between its calls, and what comes meanwhile is in the next
     );
     assert.ok(
       seen[0]![1] >= 39 && seen[1]![1] >= 79,
-      'two calls after the first, each after a pause',
+      'two calls after the first, each after a delay',
     );
     const aborter = new AbortController();
     const stopped = client

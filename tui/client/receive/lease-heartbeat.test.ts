@@ -214,7 +214,7 @@ test('in a batch, a deletion aborts the signal of its message, and deleting the 
 
       await jobs.removeMessage(id);
       await pass(1_000);
-      await waitUntil('it is told', () => signals[0]!.aborted);
+      await waitUntil('it is notified', () => signals[0]!.aborted);
       assert.equal(
         signals.map(({ reason }) => reason?.kind),
         ['cancelled', undefined, undefined],
@@ -222,7 +222,7 @@ test('in a batch, a deletion aborts the signal of its message, and deleting the 
 
       await client.queues.remove('jobs');
       await pass(1_000);
-      await waitUntil('the batch is told', () => signals[2]!.reason?.kind === 'cancelled');
+      await waitUntil('the batch is notified', () => signals[2]!.reason?.kind === 'cancelled');
     }),
   ));
 
@@ -239,7 +239,7 @@ test('a receive loop learns of a purge, and its release frees the slot', () =>
       await jobs.purge();
       await jobs.send({ payload: 2 });
       await pass(1_000);
-      await waitUntil('it is told', () => signal.reason?.kind === 'cancelled');
+      await waitUntil('it is notified', () => signal.reason?.kind === 'cancelled');
       assert.is((await jobs.consumers()).length, 1);
 
       await message.release();

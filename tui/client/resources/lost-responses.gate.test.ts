@@ -173,7 +173,7 @@ test('every repeatable call succeeds when its first response is lost, and takes 
       for (const [name, call] of Object.entries(repeatableCalls(admin, direct, url))) {
         const before = lost.size;
         await call().catch((error) => assert.unreachable(`${name}: ${error}`));
-        assert.ok(lost.size > before, `${name} lost no answer`);
+        assert.ok(lost.size > before, `${name} lost no response`);
       }
       // A single node refuses these calls. Its refusal can only be known from the second try.
       for (const call of [

@@ -192,7 +192,7 @@ test('responses cut off in a storm of messages to topics and queues: each subscr
         }
       };
       await Promise.all(numbers(50).map(sender));
-      assert.ok(cuts > 5, `${cuts} answers were lost`);
+      assert.ok(cuts > 5, `${cuts} responses were lost`);
     });
     for (const name of ['one', 'two']) {
       assert.equal(

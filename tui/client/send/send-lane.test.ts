@@ -440,7 +440,7 @@ test('a few sends wait behind a request that takes far longer than the last one'
       await pass(stalledMs);
       void rig.send('a', 'waits');
       await pass(100);
-      assert.equal(await rig.made(), [], `after an answer in ${latencyMs} ms`);
+      assert.equal(await rig.made(), [], `after a response in ${latencyMs} ms`);
     }
   }));
 

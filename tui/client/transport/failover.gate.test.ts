@@ -254,7 +254,7 @@ test('concurrent calls all finish while a node dies', () =>
     async (rig) => {
       const client = await rig.connect({ nodes: rig.nodes.map(({ url }) => url) });
       const calls = Array.from({ length: 60 }, () => read(client));
-      await waitUntil('the first answers are there', () =>
+      await waitUntil('the first responses are there', () =>
         rig.nodes.every(({ asked }) => asked.length > 0),
       );
       await rig.nodes[1]!.stop();

@@ -85,7 +85,7 @@ test('many workers go on over REST if their upgrade hangs', () => {
 
 const overloads = {
   'refuses calls': () => problem('too_many_requests'),
-  'answers nothing': () => gate().opened.then(() => ({})),
+  'never responds': () => gate().opened.then(() => ({})),
 };
 for (const [what, response] of Object.entries(overloads)) {
   test(`a starting worker outlasts a node that ${what} for longer than the client's timeout`, () => {

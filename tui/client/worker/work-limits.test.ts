@@ -166,7 +166,7 @@ test('the signal of a lost lease says so', () =>
     void jobs.work(untilAborted(signals), { ...options, leaseMs: 1_200 });
     await waitUntil('it runs', () => signals[0]);
     await pass(400);
-    await waitUntil('it is told', () => signals[0]!.aborted);
+    await waitUntil('it is notified', () => signals[0]!.aborted);
     assert.equal([signals[0]!.reason.kind, signals[0]!.reason.code], ['lease_lost', 'stale_lease']);
   }));
 
@@ -182,7 +182,7 @@ test('deleting a message cancels its job, also for a worker that may only consum
       await waitUntil('it runs', () => signals[0]);
       await admin.queue('jobs').removeMessage(id);
       await pass(400);
-      await waitUntil('it is told', () => signals[0]!.aborted);
+      await waitUntil('it is notified', () => signals[0]!.aborted);
       assert.is(signals[0]!.reason.kind, 'cancelled');
     }),
   ));

@@ -71,7 +71,7 @@ test('definitions keep the privacy that they omit on a closed broker, and an exp
     assert.equal(await client.definitions.plan(exported), []);
   }));
 
-test('the right to adopt an automatic topic moves with a handover', () =>
+test('the permission to adopt an automatic topic moves with a handover', () =>
   withMqttNode({}, async (node) => {
     await (await node.connect()).publish('home/a', '1');
     await node.call('POST', '/users', { username: 'bob', password });

@@ -440,11 +440,11 @@ test('a new controller elects after enough members have reported their logs, or 
     world.newController();
     const led = () =>
       world.decide().find((decision) => decision.partition === partition)?.proposal.record.leader;
-    assert.is(led(), undefined, 'nobody was heard');
+    assert.is(led(), undefined, 'no node has reported');
     for (const [index, node] of record.replicas.slice(0, reported).entries()) {
       world.report(node, { logs: new Map([[partition, { lastEpoch: 1, end: index }]]) });
       if (index === 0) {
-        assert.is(led(), undefined, 'one was heard');
+        assert.is(led(), undefined, 'one node has reported');
       }
     }
     if (reported < 2) {

@@ -55,7 +55,7 @@ test('a store that is much slower than the others is found after three seconds',
 for (const [reason, own, peersMs] of [
   ['all stores are slow', slow, [200, 300]],
   ['one of two others is slow too', slow, [3, 100]],
-  ['no peer tells its time', slow, []],
+  ['no peer reports its time', slow, []],
   ['it is fast, though the others are faster', syncOf(40), [1, 1]],
   ['its node was busy during the writes', syncOf(250, { idleMs: 20 }), [3, 4]],
   ['its writes are large', syncOf(400, { bytes: 2_000_000 }), [3, 4]],

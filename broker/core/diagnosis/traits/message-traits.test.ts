@@ -22,7 +22,7 @@ for (const [name, parts] of Object.entries(largeParts)) {
     for (; !step.done; step = steps.next()) {
       yields += 1;
     }
-    assert.ok(yields >= payload.length / stepBytes, `${yields} pauses`);
+    assert.ok(yields >= payload.length / stepBytes, `${yields} yields`);
     assert.ok(step.value.terms.split('\n').includes('json.tenant:7'));
   });
 }

@@ -14,7 +14,7 @@ const shapes: Record<string, Shape> = {
   'a plain queue': {},
   'a queue with priorities': { priority: 3 },
   'an ordered queue': { options: { ordered: 'key' } },
-  'a queue with turns and limits': {
+  'a queue with round robin and limits': {
     options: { fairBy: 'key', maxLeasedPerKey: 2, maxLeased: 5 },
   },
 };

@@ -16,7 +16,7 @@ const limits: Record<string, Partial<GroupOptions>> = {
   'the limit of its queue': { maxLeased: 1 },
   'the limit of its key': { fairBy: 'key', maxLeasedPerKey: 1 },
   'key order': { ordered: 'key' },
-  'key order with turns': { ordered: 'key', fairBy: 'key' },
+  'key order with round robin': { ordered: 'key', fairBy: 'key' },
 };
 
 const cancel = (leader: OneQueueLeader) =>

@@ -279,7 +279,7 @@ export class TestLeader {
   }
 
   #reply(id: number, value: ReplyValue): void {
-    assert(this.responses[id] === undefined, `request ${id} is answered twice`);
+    assert(this.responses[id] === undefined, `request ${id} gets two responses`);
     this.responses[id] = value;
     this.#callbacks.get(id)?.(value);
   }

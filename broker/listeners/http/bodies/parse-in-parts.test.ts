@@ -55,7 +55,7 @@ test('other work comes in between the parts of a large text', async () => {
   const parsed = (await parseInParts(json, spans, parse)) as { messages: unknown[] };
   isParsing = false;
   assert.is(parsed.messages.length, 6);
-  assert.ok(ticks >= 4, `${ticks} turns`);
+  assert.ok(ticks >= 4, `${ticks} ticks`);
 });
 
 test.run();

@@ -127,9 +127,12 @@ test('at most max messages are in flight, and any settlement or expired lease le
     await settle({ reject: [{ lease: lease(2) }] });
     await reader.until(4);
     clock.tick(6_000);
-    await waitUntil('the lease that ran out made room, and the extended one did not', async () => {
-      return reader.events.length === 5 && (await counts()).leased === 2;
-    });
+    await waitUntil(
+      'the lease that ran out freed a slot, and the extended one did not',
+      async () => {
+        return reader.events.length === 5 && (await counts()).leased === 2;
+      },
+    );
   }));
 
 test('with ack=true a message is acked after a delay, or when enough others have followed', () =>
@@ -374,7 +377,7 @@ test('the number of streams per user is limited, and ended streams do not count'
     );
     assert.is(await refusalOf(follow()), 'limit_reached');
     readers[0]?.vanish();
-    await waitUntil('there is room', async () => (await follow()) !== undefined);
+    await waitUntil('there is capacity', async () => (await follow()) !== undefined);
   }));
 
 test('an automatic ack is retried after a change of leader', () =>

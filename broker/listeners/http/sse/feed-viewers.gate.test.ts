@@ -140,7 +140,7 @@ test("one visitor's streams leave capacity for the other visitors, and a closed 
     await view(2);
 
     streams[0]!.vanish();
-    await waitUntil('the place is free', () => view(1).catch(() => false));
+    await waitUntil('the slot is free', () => view(1).catch(() => false));
   }));
 
 test('new viewers do not take the slot of a viewer that reconnects', () =>

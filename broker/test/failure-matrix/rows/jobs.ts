@@ -132,7 +132,7 @@ export const namedJobs: Row = {
         cell.arrived(payload);
       } else {
         cell.inBackground(
-          Promise.reject(new Error('onDone heard of a job that the mishap has lost')),
+          Promise.reject(new Error('onDone was called for a job that the mishap has lost')),
         );
       }
     };

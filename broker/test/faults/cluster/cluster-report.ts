@@ -24,7 +24,7 @@ export function describeReport(report: FaultReport): string[] {
     `  sends ${history.sends.length}, messages confirmed ${confirmed.size}, deliveries ${history.deliveries.length} (${again} of them again), acks ${acked.length}`,
     `  duplicates by changes of leaders ${duplicates}, of ${inFlight} leases in flight`,
     `  receives that failed ${history.failedReceives.length}, messages whose order was judged ${judgedOrder}, healed after ${Math.round(healedMs)} ms`,
-    `  runs of the schedule ${history.schedules[0]?.runs.length ?? 0}, results read ${results}, other answers ${history.ends.length - results}`,
+    `  runs of the schedule ${history.schedules[0]?.runs.length ?? 0}, results read ${results}, other responses ${history.ends.length - results}`,
     `  replicas moved ${report.replicas.moved}, deleted after a move ${report.replicas.deleted}`,
     ...(report.neighbour === undefined ? [] : [`  ${describeSends(report.neighbour)}`]),
     ...(report.mqtt === undefined ? [] : [`  ${report.mqtt}`]),

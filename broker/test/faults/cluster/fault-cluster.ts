@@ -210,7 +210,7 @@ export class FaultCluster {
       try {
         const { status, body } = await this.client.cluster(node);
         if (status !== 200) {
-          return `${node.name} answers ${status} ${body.code}`;
+          return `${node.name} responds with ${status} ${body.code}`;
         }
         const gone = body.nodes
           .filter(({ live }: { live: boolean }) => !live)
@@ -223,9 +223,9 @@ export class FaultCluster {
         }
         return body.underReplicated === 0
           ? ''
-          : `for ${node.name} ${body.underReplicated} partitions lack a copy`;
+          : `for ${node.name} ${body.underReplicated} partitions are missing a replica`;
       } catch (error) {
-        return `${node.name} does not answer: ${(error as Error).message}`;
+        return `${node.name} does not respond: ${(error as Error).message}`;
       }
     });
     return (await Promise.all(reports)).filter((text) => text !== '').join('; ');

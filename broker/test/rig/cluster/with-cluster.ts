@@ -77,7 +77,7 @@ export class ClusterRig {
       const map = await this.map(node);
       return map.underReplicated === 0 && map;
     };
-    return waitUntil('all copies are in sync', inSync, { seen: () => this.map(node) });
+    return waitUntil('all replicas are in sync', inSync, { seen: () => this.map(node) });
   }
 
   async end(): Promise<void> {

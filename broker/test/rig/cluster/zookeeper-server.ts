@@ -154,7 +154,7 @@ export class ZooKeeperServer {
   /** Sends one of ZooKeeper's four-letter commands and returns the reply. */
   async ask(word: string): Promise<string> {
     const socket = connect(this.clientPort, this.#host);
-    socket.setTimeout(2_000, () => socket.destroy(new Error(`no answer to ${word}`)));
+    socket.setTimeout(2_000, () => socket.destroy(new Error(`no response to ${word}`)));
     try {
       socket.write(word);
       let response = '';

@@ -166,7 +166,7 @@ function checkProblem(where: string, status: number, body: unknown): ErrorCode {
   }
   const kind = errorCatalogue[code];
   if (statusInBody !== status || kind.status !== status) {
-    throw new Error(`${where}: ${code} has status ${kind.status}, told ${statusInBody}`);
+    throw new Error(`${where}: ${code} has status ${kind.status}, the body says ${statusInBody}`);
   }
   if (title !== kind.sentence) {
     throw new Error(`${where}: the title is not the sentence of ${code}`);

@@ -83,7 +83,7 @@ export async function withPrometheusIn(
   };
 
   try {
-    await waitUntil('Prometheus answers', () => ask('up'), slowly);
+    await waitUntil('Prometheus responds', () => ask('up'), slowly);
     await body(ask, () => child.kill('SIGHUP'));
   } finally {
     child.kill('SIGKILL');

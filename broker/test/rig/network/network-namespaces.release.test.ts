@@ -53,12 +53,12 @@ function withEchoes(
 
 test('programs in namespaces reach each other, and a one-way cut makes calls in both directions time out', () =>
   withEchoes(async (ask, network) => {
-    await waitUntil('the echo answers', async () => (await ask('a', 'b')) === 'answer');
+    await waitUntil('the echo responds', async () => (await ask('a', 'b')) === 'answer');
     network.cut('a', 'b');
     assert.is(await ask('a', 'b'), 'silence');
-    assert.is(await ask('b', 'a'), 'silence', 'the answers of a do not arrive either');
+    assert.is(await ask('b', 'a'), 'silence', 'the responses of a do not arrive either');
     network.mend('a', 'b');
-    await waitUntil('the echo answers', async () => (await ask('b', 'a')) === 'answer');
+    await waitUntil('the echo responds', async () => (await ask('b', 'a')) === 'answer');
   }));
 
 test('a link that was cut twice must be restored twice', () =>
@@ -68,16 +68,16 @@ test('a link that was cut twice must be restored twice', () =>
     network.mend('a', 'b');
     assert.is(await ask('a', 'b'), 'silence');
     network.mend('a', 'b');
-    await waitUntil('the echo answers', async () => (await ask('a', 'b')) === 'answer');
+    await waitUntil('the echo responds', async () => (await ask('a', 'b')) === 'answer');
   }));
 
 test('a closed port takes no connection, while its owner still reaches the others', () =>
   withEchoes(async (ask, network) => {
     const reopen = network.closePort('b', 7000);
     assert.is(await ask('a', 'b'), 'silence');
-    await waitUntil('the echo answers', async () => (await ask('b', 'a')) === 'answer');
+    await waitUntil('the echo responds', async () => (await ask('b', 'a')) === 'answer');
     reopen();
-    await waitUntil('the echo answers', async () => (await ask('a', 'b')) === 'answer');
+    await waitUntil('the echo responds', async () => (await ask('a', 'b')) === 'answer');
   }));
 
 test.run();

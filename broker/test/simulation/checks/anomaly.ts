@@ -26,7 +26,7 @@ export type AnomalyClass =
   | 'shut out' // refused to a user with the permission
   | 'diverged' // two replicas disagree about a committed entry
   | 'two leaders' // in one leader epoch
-  | 'incomplete copy' // an in-sync replica lacks a committed entry
+  | 'incomplete replica' // an in-sync replica lacks a committed entry
   | 'fell back' // a version, a leader epoch or a high watermark decreased
   | 'too few in sync'
   | 'comes and goes' // a replica leaves the in-sync set and returns again and again

@@ -86,7 +86,7 @@ async function auditCounts(simulation: Audited, group: LiveGroup): Promise<void>
     isSubscription
       ? router.subscriptions.get(world.actor, name)
       : router.getQueue(world.actor, name);
-  const view = await simulation.wait('a look', world.call('audit', inspect));
+  const view = await simulation.wait('an inspection', world.call('audit', inspect));
   if (view === undefined) {
     return;
   }

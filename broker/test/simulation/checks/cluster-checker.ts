@@ -148,7 +148,7 @@ export class ClusterChecker {
         continue;
       }
       this.#report(
-        'incomplete copy',
+        'incomplete replica',
         `${node} is in sync in partition ${partition} and has not ${describeRow(missing)}`,
       );
     }

@@ -43,7 +43,7 @@ export function compareStatus(
   }
   ledger.report(
     'miscounted',
-    `${id} is ${message.state} ${message.reason}, and told as ${JSON.stringify(shown)}`,
+    `${id} is ${message.state} ${message.reason}, and reported as ${JSON.stringify(shown)}`,
   );
 }
 

@@ -166,7 +166,7 @@ export class Ledger extends SendLedger {
       const [partition, fresh] = positionOf(delivery.id);
       const last = lastFresh.get(partition) ?? -1;
       if (fresh < last) {
-        this.report('out of order', `${fresh} of ${queue} comes after ${last} in one answer`);
+        this.report('out of order', `${fresh} of ${queue} comes after ${last} in one response`);
       }
       lastFresh.set(partition, fresh);
     }

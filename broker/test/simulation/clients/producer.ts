@@ -257,7 +257,7 @@ export class Producer implements Participant {
     if (results.length !== batch.length) {
       ledger.report(
         'unexpected error',
-        `${batch.length} messages were sent and ${results.length} answered`,
+        `${batch.length} messages were sent and ${results.length} got a result`,
       );
       return true;
     }

@@ -302,7 +302,7 @@ export class ClusterScenario implements ScenarioWorld {
   }
 
   async #until(work: Promise<void>): Promise<void> {
-    await this.#built.wait('an answer', work);
+    await this.#built.wait('a response', work);
   }
 
   #begin(work: Promise<void>): void {

@@ -18,7 +18,7 @@ test('a subscription that is late at another node is recorded, and the next lead
   const first = nodes.find(({ runtime }) => runtime!.runner(1)?.isServing)!;
   const other = nodes.find((node) => node !== first)!;
   const call = <T>(ask: (router: Router) => Promise<T>) =>
-    simulation.wait('an answer', other.call(ask));
+    simulation.wait('a response', other.call(ask));
   const records = () =>
     [...other.runtime!.runner(1)!.log.state.incidents.groups][0]?.incidents ?? [];
 

@@ -59,7 +59,7 @@ export function linkCommands(simulation: () => Simulation): CommandRule[] {
     const moved = node(name).call((router) =>
       router.moveLeader(simulation().world.actor, catalogPartition, name),
     );
-    await simulation().wait('an answer', moved);
+    await simulation().wait('a response', moved);
     await pass('the catalog is served', () => node(name).runtime!.catalog.isServing, 10_000);
   };
   return [

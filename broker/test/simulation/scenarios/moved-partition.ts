@@ -167,7 +167,7 @@ export class MovedPartition {
   }
 
   async wait<T>(work: Promise<T>): Promise<T> {
-    await this.simulation.wait('an answer', work);
+    await this.simulation.wait('a response', work);
     assert.equal(this.simulation.ledger.anomalies, []);
     return work;
   }

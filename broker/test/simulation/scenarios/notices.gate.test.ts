@@ -39,7 +39,7 @@ scenario(
   'a receive with no or little wait finds a confirmed message without a notice',
   async (cluster) => {
     const [node] = cluster.followers;
-    await cluster.wait('an empty answer', cluster.receive(node, { waitMs: settleMs }));
+    await cluster.wait('an empty response', cluster.receive(node, { waitMs: settleMs }));
     cluster.intercept = ({ type }) => (type === 'watch' ? new Promise(() => {}) : undefined);
 
     for (const waitMs of [0, 1]) {
@@ -98,7 +98,7 @@ scenario(
     await cluster.idle(settleMs);
     assert.equal(await waiting(), [1]);
 
-    assert.equal(await cluster.wait('an empty answer', receiving), []);
+    assert.equal(await cluster.wait('an empty response', receiving), []);
     await cluster.idle(2_500);
     assert.equal(await waiting(), []);
   },
@@ -190,7 +190,7 @@ scenario(
   async (cluster) => {
     const [stays, leaves] = cluster.followers;
     cluster.work(stays);
-    await cluster.wait('an empty answer', cluster.receive(leaves, { waitMs: settleMs }));
+    await cluster.wait('an empty response', cluster.receive(leaves, { waitMs: settleMs }));
 
     const tookMs: number[] = [];
     const runtime = cluster.nodes.get(stays)!.runtime!;
@@ -228,7 +228,7 @@ scenario(
   async (cluster) => {
     const { actor, partition, leader } = cluster;
     const [node, next] = cluster.followers;
-    await cluster.wait('an empty answer', cluster.receive(node, { waitMs: settleMs }));
+    await cluster.wait('an empty response', cluster.receive(node, { waitMs: settleMs }));
 
     cluster.intercept = ({ type }) => (type === 'watch' ? new Promise(() => {}) : undefined);
     await cluster.publish(leader, 'one');

@@ -27,13 +27,13 @@ export function scheduleCommands(
     const created = node(name).call(({ schedules }) =>
       schedules.create(simulation().world.actor, queue, schedule),
     );
-    await simulation().wait('an answer', created);
+    await simulation().wait('a response', created);
   };
   const pause = async (queue = '', name?: string) => {
     const paused = node(name).call(({ schedules }) =>
       schedules.update(simulation().world.actor, queue, { paused: true }),
     );
-    const { id, sent, skipped } = (await simulation().wait('an answer', paused))!;
+    const { id, sent, skipped } = (await simulation().wait('a response', paused))!;
     const { dueTimes } = simulation().models.get(1)!.schedules.standing.get(id)!;
     const seconds = (dueTimes.at(-1)! - dueTimes[0]!) / 1_000 + 1;
     trace(`${queue} was due in ${seconds} seconds: ${sent} sent, ${skipped} skipped`);

@@ -57,7 +57,7 @@ export class WatchedCluster extends Simulation {
 
   async at<T>(node: string, work: (router: Router) => Promise<T>): Promise<T> {
     const response = this.nodes.get(node)!.call(work);
-    await this.wait('an answer', response);
+    await this.wait('a response', response);
     assert.equal(this.ledger.anomalies, []);
     return response;
   }

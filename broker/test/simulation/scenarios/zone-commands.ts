@@ -54,7 +54,7 @@ export function zoneCommands(simulation: () => Simulation): CommandRule[] {
     const raised = node(name).call((router) =>
       router.updateSettings(actor, { copies: Number(replicationFactor) }),
     );
-    await simulation().wait('an answer', raised);
+    await simulation().wait('a response', raised);
   };
   return [
     { pattern: 'the zones are MANY', run: giveZones },
@@ -70,7 +70,7 @@ export function zoneCommands(simulation: () => Simulation): CommandRule[] {
     {
       pattern: 'wait until COUNT zones have a copy of everything',
       run: (count) =>
-        simulation().pass('the copies are spread', () => isSpread(simulation(), Number(count))),
+        simulation().pass('the replicas are spread', () => isSpread(simulation(), Number(count))),
     },
   ];
 }

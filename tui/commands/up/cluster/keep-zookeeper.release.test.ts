@@ -12,7 +12,7 @@ test('ZooKeeper is started again where the nodes look for it, and others take ov
     await using n2 = await rig.client(row.nodes[1]!.address);
     await n2.queues.create({ name: 'orders' });
     process.kill(row.zookeeper!.pid, 'SIGKILL');
-    await waitUntil('it is told', () =>
+    await waitUntil('it is reported', () =>
       up
         .err()
         .includes('ZooKeeper is down and will restart; the nodes continue: SIGKILL ended it (see '),

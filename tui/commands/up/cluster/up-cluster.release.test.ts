@@ -66,9 +66,9 @@ async function createSendReceive(rig: UpRig, { nodes }: ClusterRow): Promise<voi
 
 async function killFirstNode(rig: UpRig, { nodes }: ClusterRow, said: () => string): Promise<void> {
   process.kill(nodes[0]!.pid, 'SIGKILL');
-  await waitUntil('it is told', () => said().includes('n1 is down, the others continue'));
+  await waitUntil('it is reported', () => said().includes('n1 is down, the others continue'));
   const again = /to start it again: chasqui serve --data=\S+ .*--node=n1 .*--cluster-secret-file=/;
-  await waitUntil('it is told how to start it again', () => again.test(said()));
+  await waitUntil('it says how to start it again', () => again.test(said()));
   await using n2 = await rig.client(nodes[1]!.address);
   await using n3 = await rig.client(nodes[2]!.address);
   await n2.queue('orders').send({ payload: 'second' });
@@ -101,7 +101,7 @@ test('the printed command restarts a node at its old address', () =>
     await n1.queues.create({ name: 'orders' });
     process.kill(second.pid, 'SIGKILL');
     const line = await waitUntil(
-      'it is told how',
+      'it says how',
       () => /to start it again: (.*)\n/.exec(up.err())?.[1],
     );
     const started = spawnShell(line, { env: rig.env });

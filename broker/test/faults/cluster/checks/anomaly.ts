@@ -15,7 +15,7 @@ export const anomalyKinds = {
   undrained: 'not empty at the end',
   refusedForGood: 'a send that was refused for ever although nothing was wrong with it',
   unanswered: 'a send that was never decided after everything was healed',
-  unhealed: 'no leader, or a copy that is not in sync, 60 s after everything was healed',
+  unhealed: 'no leader, or a replica that is not in sync, 60 s after everything was healed',
   comesAndGoes: 'a replica with a slow disk that left its in-sync set and returned again and again',
   stalled: 'a client that made no progress while a majority was healthy',
   slow: 'a neighbour with little work waited for the others, when everything was healed',

@@ -44,7 +44,7 @@ import {
   randomText,
 } from './auth-environment.ts';
 import { AuthenticatedUser } from './authenticated-user.ts';
-import { DeviceLogIns } from './device-log-ins.ts';
+import { DevicePasswordChecker } from './device-log-ins.ts';
 import { FeedTickets } from './feed-tickets.ts';
 import { Grants } from './grants.ts';
 import { HeartbeatRateLimit } from './heartbeat-rate-limit.ts';
@@ -64,7 +64,7 @@ import { ServiceTokens, type ServiceTokenView } from './service-tokens.ts';
 import { Sessions } from './sessions.ts';
 import { expiryRefusal } from './token-expiry.ts';
 import { TokenOwnerLookup } from './token-owner-lookup.ts';
-import { TokenUsageTracker } from './token-usage-tracker.ts';
+import { TokenDependencyTracker } from './token-usage-tracker.ts';
 import { definitionsDependingOn, describeAffected } from './user-dependent-definitions.ts';
 
 /**
@@ -115,8 +115,8 @@ export class NodeAuth implements Auth {
   readonly accessKeys: AccessKeys;
   readonly claimants: TokenOwnerLookup;
   readonly feedTickets: FeedTickets;
-  readonly devices: DeviceLogIns;
-  readonly #tokenUsageTracker: TokenUsageTracker;
+  readonly devices: DevicePasswordChecker;
+  readonly #tokenUsageTracker: TokenDependencyTracker;
   readonly #env: AuthEnvironment;
   readonly #registration: AuthOptions['registration'];
   readonly #tokens: AccessTokens;
@@ -145,14 +145,14 @@ export class NodeAuth implements Auth {
     const deps = { env, tokens: this.#tokens, live: this.#live, perUser };
     this.#sessions = new Sessions(deps);
     this.serviceTokens = new ServiceTokens(deps);
-    this.#tokenUsageTracker = new TokenUsageTracker(catalog);
+    this.#tokenUsageTracker = new TokenDependencyTracker(catalog);
     this.grants = new Grants(env);
     this.accessKeys = new AccessKeys(env, (claims) => this.#identifyIfLive(claims));
     this.claimants = new TokenOwnerLookup(env, this.#tokens);
     this.feedTickets = new FeedTickets(env, (claims) => this.#identifyIfLive(claims));
     const hasher = new PasswordHasher(random, derive, tools.hashCost);
     this.#accounts = new Accounts({ env, hasher, steadyClock, perUser });
-    this.devices = new DeviceLogIns(env, this.#accounts);
+    this.devices = new DevicePasswordChecker(env, this.#accounts);
     this.#connections = {
       open: new Set(),
       calls: this.#calls,

@@ -18,7 +18,7 @@ const verdictsMax = 200_000;
  * Checks the passwords of devices, which come by the thousand after a restart. They wait in a queue
  * of their own instead of being refused, and each password is hashed only once.
  */
-export class DeviceLogIns {
+export class DevicePasswordChecker {
   readonly #env: AuthEnvironment;
   readonly #accounts: Accounts;
   #key: Uint8Array | undefined;

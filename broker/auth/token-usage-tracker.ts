@@ -14,7 +14,7 @@ const inUseMs = 8 * dayMs;
  * Knows which service tokens something depends on: webhooks, schedules, `deadTo`, and the clients
  * of this node.
  */
-export class TokenUsageTracker {
+export class TokenDependencyTracker {
   readonly #catalog: { readonly state: CatalogState };
   /**
    * Token id → the time of its last use, as `list` noticed it. 0 for a use since then, which saves

@@ -18,7 +18,7 @@ import {
   PeerRefusal,
   refusalIn,
 } from './peer-identity.ts';
-import { type BeginStream, PeerStream, type StreamEnd } from './peer-stream.ts';
+import { type BeginStream, ReplicationStream, type StreamEnd } from './peer-stream.ts';
 import { ReachabilityProbe } from './reachability-probe.ts';
 
 export interface PeerLinkOwner {
@@ -52,7 +52,7 @@ export class PeerLink {
   /** When the current replication stream to the peer was opened, by the monotonic clock. */
   #openedAt: number | undefined;
   #isClosed = false;
-  #stream: PeerStream | undefined;
+  #stream: ReplicationStream | undefined;
   #abandoned = new AbortController();
 
   constructor(target: PeerTarget, tools: LinkDependencies, owner: PeerLinkOwner) {
@@ -207,7 +207,7 @@ function openStream(
   credentials.allow(parsePeerAddress(address).host);
 
   let wrongCertificate: PeerRefusal | undefined;
-  let stream: PeerStream | undefined;
+  let stream: ReplicationStream | undefined;
   let isOver = false;
 
   const channel = credentials.channelTo(node, () => {
@@ -258,7 +258,11 @@ function openStream(
     }
 
     opened((owner) => {
-      stream = new PeerStream({ write: call.write.bind(call), close: () => end() }, owner, tools);
+      stream = new ReplicationStream(
+        { write: call.write.bind(call), close: () => end() },
+        owner,
+        tools,
+      );
       return stream;
     });
   });

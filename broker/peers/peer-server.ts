@@ -30,7 +30,7 @@ import {
   toStatus,
 } from './peer-identity.ts';
 import { Part, SnapshotRequest } from './peer-messages.ts';
-import { type BeginStream, PeerStream, type StreamDependencies } from './peer-stream.ts';
+import { type BeginStream, ReplicationStream, type StreamDependencies } from './peer-stream.ts';
 import { encodeError, encodeResponse } from './response-codec.ts';
 import { encodeChunk, encodeSnapshotError } from './snapshot-codec.ts';
 
@@ -219,7 +219,11 @@ export class PeerServer {
       const { from, address } = this.#admit(call);
       this.#owner!.opened(from, address, (owner) => {
         call.sendMetadata(identityMetadata(this.#owner!.identity, from));
-        const stream = new PeerStream({ write: call.write.bind(call), close }, owner, this.#tools);
+        const stream = new ReplicationStream(
+          { write: call.write.bind(call), close },
+          owner,
+          this.#tools,
+        );
         call.on('data', (bytes: Buffer) => stream.take(bytes));
         call.on('end', () => stream.end('broken', 'The other node ended it.'));
         call.on('cancelled', () => stream.end('broken', 'The connection is lost.'));

@@ -5,7 +5,7 @@ import { copyOf } from '../test/rig/copy-of.ts';
 import { FrameCache } from './frame-cache.ts';
 import type { Vitals } from './frame-codec.ts';
 import { peerSettings } from './peer-settings.ts';
-import { PeerStream } from './peer-stream.ts';
+import { ReplicationStream } from './peer-stream.ts';
 
 const settings = {
   ...peerSettings,
@@ -27,7 +27,7 @@ const vitals: Vitals = {
 };
 
 interface Side {
-  readonly stream: PeerStream;
+  readonly stream: ReplicationStream;
   readonly received: unknown[];
   readonly vitals: Vitals[];
   readonly ends: string[];
@@ -50,7 +50,7 @@ function side(changes: Partial<typeof settings> = {}): Side {
     isClosed: false,
     busy: 0,
   };
-  const stream = new PeerStream(
+  const stream = new ReplicationStream(
     {
       write: (bytes, taken) => state.onTheWay.push({ bytes, taken }),
       close: () => {

@@ -50,7 +50,7 @@ export interface StreamOwner {
 }
 
 /** Starts a replication stream on a gRPC call whose handshake has succeeded. */
-export type BeginStream = (owner: StreamOwner) => PeerStream;
+export type BeginStream = (owner: StreamOwner) => ReplicationStream;
 
 export interface StreamDependencies {
   readonly settings: PeerSettings;
@@ -64,7 +64,7 @@ export interface StreamDependencies {
  * An open replication stream between two nodes: ordered messages and heartbeats. It joins small
  * frames and splits long ones. Heartbeats overtake queued frames.
  */
-export class PeerStream {
+export class ReplicationStream {
   readonly #wire: StreamWire;
   readonly #owner: StreamOwner;
   readonly #tools: StreamDependencies;

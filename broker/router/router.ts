@@ -15,7 +15,7 @@ import type { RefusalRecorder } from './diagnosis/refused-program-tracker.ts';
 import type { EventsView } from './events/gather-events.ts';
 import type { FeedMessage, FeedQuery, FeedView, LatestQuery } from './feed/feed-types.ts';
 import type { GroupCalls, SubscriptionCalls } from './groups/group-types.ts';
-import type { QueueDefinitions } from './groups/queue-definitions.ts';
+import type { QueueDefinitionReader } from './groups/queue-definitions.ts';
 import type { SqsDeliveryRules } from './groups/sqs-delivery-rules.ts';
 import type {
   ListPage,
@@ -48,7 +48,10 @@ import type { TopicCalls } from './topics/topic-types.ts';
  */
 export interface Router {
   readonly queues: GroupCalls;
-  readonly queueDefinitions: Pick<QueueDefinitions, 'get' | 'findKind' | 'list' | 'takesDeadTtl'>;
+  readonly queueDefinitions: Pick<
+    QueueDefinitionReader,
+    'get' | 'findKind' | 'list' | 'takesDeadTtl'
+  >;
   readonly sqsDeliveries: Pick<SqsDeliveryRules, 'ackEnded' | 'returnLetters'>;
   readonly jobsByPrefix: Pick<JobsByPrefix, 'count' | 'cancel'>;
   readonly subscriptions: SubscriptionCalls;

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { refusalOf } from '../test/rig/refusal-of.ts';
-import { BlockingBudget } from './blocking-budget.ts';
+import { BlockingMemoryBudget } from './blocking-budget.ts';
 import { TestClock } from './test/with-runtime.ts';
 import { afterOn } from './time/clock.ts';
 
@@ -11,7 +11,7 @@ const never = new AbortController().signal;
 /** A budget in which `ana` has used up her share. */
 function fullBudget() {
   const clock = new TestClock();
-  const budget = new BlockingBudget('answers', 4 * megabyte, afterOn(clock));
+  const budget = new BlockingMemoryBudget('answers', 4 * megabyte, afterOn(clock));
   const held = budget.open('ana');
   held.reserve(3 * megabyte);
   return { clock, budget, held };
@@ -57,7 +57,7 @@ test('a wait ends at its deadline with the name of the budget, or when its calle
 });
 
 test('messages of one size fit into the free memory, however many polls at other nodes take them', () => {
-  const budget = new BlockingBudget('answers', 100 * megabyte, afterOn(new TestClock()));
+  const budget = new BlockingMemoryBudget('answers', 100 * megabyte, afterOn(new TestClock()));
   const offers = Array.from({ length: 1_000 }, () => budget.open('ana').offer());
   assert.is(budget.total, 0);
   for (const size of [100_000, megabyte, 4 * megabyte]) {

@@ -27,7 +27,7 @@ interface Wait {
  * A budget for bytes that are on their way to clients. Calls wait for its capacity in order, with
  * one queue per user.
  */
-export class BlockingBudget extends MemoryBudget {
+export class BlockingMemoryBudget extends MemoryBudget {
   readonly readers = new Set<ResponseReader>();
   /** The number of this node's receives that wait at a leader on another node. */
   forwarded = 0;
@@ -110,13 +110,13 @@ export class BlockingBudget extends MemoryBudget {
 }
 
 /**
- * The reserved memory of one call in a `BlockingBudget`. Disposing gives it back, and ends the
+ * The reserved memory of one call in a `BlockingMemoryBudget`. Disposing gives it back, and ends the
  * counting.
  */
 export class Reservation implements MemoryReservation, Disposable {
   /** Called when the call begins to wait for capacity. */
   onWait: (() => void) | undefined;
-  readonly #budget: BlockingBudget;
+  readonly #budget: BlockingMemoryBudget;
   readonly #user: string;
   #bytes = 0;
   /** The bytes that were waited for. `reserve` does not give them back. */
@@ -124,7 +124,7 @@ export class Reservation implements MemoryReservation, Disposable {
   #isDisposed = false;
   #isForwarded = false;
 
-  constructor(budget: BlockingBudget, user: string) {
+  constructor(budget: BlockingMemoryBudget, user: string) {
     this.#budget = budget;
     this.#user = user;
   }

@@ -35,7 +35,7 @@ import type { CatalogState } from '../core/catalog/catalog-state.ts';
 import type { DataPartitionState } from '../core/groups/data-partition-state.ts';
 import { ByteTally, MemoryBudget } from '../core/memory/memory-budget.ts';
 import type { PartitionLeader } from '../core/partition/partition-leader.ts';
-import { BlockingBudget } from './blocking-budget.ts';
+import { BlockingMemoryBudget } from './blocking-budget.ts';
 import { ExhaustedMemoryBudgets } from './exhausted-memory-budgets.ts';
 import { type After, systemAfter } from './time/clock.ts';
 
@@ -88,8 +88,8 @@ export class NodeMemory {
   readonly uploads = partOfHeap('uploads', 0.15, limits.bodiesBytesMax);
   readonly feeds = partOfHeap('feeds', 0.05, limits.feedsBytesMax);
   readonly queued = partOfHeap('queued', 0.07, limits.mqttQueuedBytesMax);
-  readonly outgoing: BlockingBudget;
-  readonly answers: BlockingBudget;
+  readonly outgoing: BlockingMemoryBudget;
+  readonly answers: BlockingMemoryBudget;
   readonly uncommitted = partOfHeap('uncommitted', 0.02, limits.mqttUncommittedBytesMax);
   readonly #catalog: (() => CatalogState) | undefined;
   readonly #usedUp = new ExhaustedMemoryBudgets();
@@ -103,8 +103,8 @@ export class NodeMemory {
 
   constructor(catalog?: () => CatalogState, after: After = systemAfter) {
     const unsentMax = Math.min(getHeapStatistics().heap_size_limit * 0.2, limits.unsentBytesMax);
-    this.outgoing = new BlockingBudget('outgoing', unsentMax, after);
-    this.answers = new BlockingBudget('answers', unsentMax, after);
+    this.outgoing = new BlockingMemoryBudget('outgoing', unsentMax, after);
+    this.answers = new BlockingMemoryBudget('answers', unsentMax, after);
     this.#catalog = catalog;
   }
 

@@ -18,7 +18,7 @@ import { LeaseRevoker } from './catalog/lease-revoker.ts';
 import { SealedQueueReopener } from './catalog/sealed-queue-reopener.ts';
 import { UnusedTopicCleaner } from './catalog/unused-topic-cleaner.ts';
 import { ChangeWatchers } from './change-watchers.ts';
-import { ActivityMonitor } from './events/activity-monitor.ts';
+import { DeadLetterBurstMonitor } from './events/activity-monitor.ts';
 import { EventDetector, type LocalNodeState } from './events/event-detector.ts';
 import { EventLog } from './events/event-log.ts';
 import { FeedHub } from './feed/feed-hub.ts';
@@ -113,7 +113,7 @@ export class NodeRuntime {
   readonly #earlyTrimReporter: EarlyTrimReporter;
   readonly #diskSpaceMonitor: DiskSpaceMonitor;
   readonly #eventDetector: EventDetector;
-  readonly #activityMonitor: ActivityMonitor;
+  readonly #activityMonitor: DeadLetterBurstMonitor;
   readonly #sealedQueueReopener: SealedQueueReopener;
   readonly #scheduler: Scheduler = new Scheduler(this);
   readonly #watchers = new ChangeWatchers();
@@ -135,7 +135,7 @@ export class NodeRuntime {
     this.featureLevel = new FeatureLevel(this, options.maxFeatureLevel);
     this.events = options.events ?? new EventLog(name, clock);
     this.#eventDetector = new EventDetector(name, this.events);
-    this.#activityMonitor = new ActivityMonitor(this.events);
+    this.#activityMonitor = new DeadLetterBurstMonitor(this.events);
     this.feeds = new FeedHub(clock, this.memory, (input) => {
       for (const runner of this.#hosted.data) {
         runner.notify(input);

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import protobuf from 'protobufjs/minimal.js';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { EntryReader } from './entry-reader.ts';
+import { StringCachingReader } from './entry-reader.ts';
 import './protobuf-setup.ts';
 
 test('a string decodes correctly whatever the cache holds', () => {
@@ -17,7 +17,7 @@ test('a string decodes correctly whatever the cache holds', () => {
       for (const [word, value] of written) {
         writer.string(word).uint64(value);
       }
-      const reader = new EntryReader(writer.finish());
+      const reader = new StringCachingReader(writer.finish());
       assert.equal(
         written.map(() => [reader.stringVerify(), reader.uint64()]),
         written.map(([word, value]) => [word, value]),
@@ -29,7 +29,7 @@ test('a string decodes correctly whatever the cache holds', () => {
 
 test('invalid UTF-8 is refused, even if a cached string has the same character codes', () => {
   const read = (bytes: Uint8Array) =>
-    new EntryReader(Buffer.from([bytes.length, ...bytes])).stringVerify();
+    new StringCachingReader(Buffer.from([bytes.length, ...bytes])).stringVerify();
   for (let code = 0x80; code < 0x100; code++) {
     const text = `${String.fromCharCode(code)}a`;
     assert.is(read(Buffer.from(text)), text);
@@ -40,7 +40,7 @@ test('invalid UTF-8 is refused, even if a cached string has the same character c
 test('a truncated string is refused', () => {
   const whole = protobuf.Writer.create().string('a word').uint64(Number.MAX_SAFE_INTEGER).finish();
   for (let length = 0; length < whole.length; length++) {
-    const reader = new EntryReader(whole.subarray(0, length));
+    const reader = new StringCachingReader(whole.subarray(0, length));
     assert.throws(() => [reader.stringVerify(), reader.uint64()], /index out of range/);
   }
 });

@@ -14,7 +14,7 @@ const words = new Array<string>(slotsMax).fill('');
  * A reader that caches decoded strings. Most strings in a log repeat: content types, users and
  * producers.
  */
-export class EntryReader extends protobuf.Reader {
+export class StringCachingReader extends protobuf.Reader {
   override stringVerify(): string {
     const before = this.pos;
     const length = this.size();

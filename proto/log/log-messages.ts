@@ -1,11 +1,11 @@
 import './protobuf-setup.ts';
 import { chasqui } from '../generated/log.js';
-import { EntryReader } from './entry-reader.ts';
+import { StringCachingReader } from './entry-reader.ts';
 
 /** Encodes and decodes the entries of a log. */
 export const Entry = {
   encode: chasqui.v1.Entry.encode,
-  decode: (bytes: Uint8Array) => chasqui.v1.Entry.decode(new EntryReader(bytes)),
+  decode: (bytes: Uint8Array) => chasqui.v1.Entry.decode(new StringCachingReader(bytes)),
 };
 export const {
   Message,

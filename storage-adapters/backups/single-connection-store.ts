@@ -3,7 +3,7 @@ import type { Dialect } from '../dialects/dialect.ts';
 import type { DatabaseServer, ServerConnection } from '../dialects/server/database-server.ts';
 import { runTransaction } from '../dialects/server/run-transaction.ts';
 import { KnexStorageAdapter } from '../knex-storage-adapter.ts';
-import { LogWriter } from '../queries/log-writer.ts';
+import { StoreWriter } from '../queries/log-writer.ts';
 import { beginBoot } from '../queries/node-row.ts';
 import { readPartitions } from '../queries/partition-rows.ts';
 import type { Query } from '../queries/query.ts';
@@ -20,13 +20,13 @@ export function storeInSession(
 ): StorageAdapter {
   const write = <T>(query: Query<T>) => runTransaction(connection, server.beginWrite, query);
   const read = <T>(query: Query<T>) => runTransaction(connection, server.beginRead, query);
-  let store: LogWriter;
+  let store: StoreWriter;
 
   const dialect: Dialect = {
     supports: { freeBytes: false, exactBytes: false, onServer: true },
     async open() {
       const node = await write(beginBoot(randomUUID(), randomUUID()));
-      store = new LogWriter(node, await read(readPartitions()));
+      store = new StoreWriter(node, await read(readPartitions()));
       return store.identity;
     },
     async write(operation) {

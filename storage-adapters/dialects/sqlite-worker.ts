@@ -4,7 +4,7 @@ import { randomUUID } from 'node:crypto';
 import { parentPort, workerData } from 'node:worker_threads';
 import Sqlite, { type Database } from 'better-sqlite3';
 import { isUpToDate } from '../migrate-store.ts';
-import { LogWriter, pruneBytesMax, type WriteOperation } from '../queries/log-writer.ts';
+import { pruneBytesMax, StoreWriter, type WriteOperation } from '../queries/log-writer.ts';
 import { beginBoot } from '../queries/node-row.ts';
 import { readPartitions } from '../queries/partition-rows.ts';
 import { performRead, type ReadOperation } from '../queries/read-operation.ts';
@@ -119,9 +119,9 @@ const isFull = (error: unknown) => error instanceof StorageError && error.code =
 function beginStore(
   session: SqliteSession,
   withReserve: <Result>(transact: () => Result) => Result,
-): LogWriter {
+): StoreWriter {
   const node = withReserve(() => session.write(beginBoot(randomUUID(), randomUUID())));
-  const store = new LogWriter(node, session.read(readPartitions()));
+  const store = new StoreWriter(node, session.read(readPartitions()));
   while (store.hasLeftovers) {
     store.keep(withReserve(() => session.write(store.dropLeftover())));
   }

@@ -55,7 +55,7 @@ export const pruneBytesMax = 2 * 1024 * 1024;
 const segmentBytesMin = 4 * 1024;
 
 /** Turns store writes into SQL statements, and caches each partition's committed metadata. */
-export class LogWriter {
+export class StoreWriter {
   /** The most bytes that the next transaction prunes. */
   pruneBytes = pruneBytesMax;
   readonly #node: NodeIdentity;

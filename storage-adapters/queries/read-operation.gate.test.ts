@@ -10,7 +10,7 @@ import { emptySlice, sampleBatch, unlimited } from '../conformance/sample-rows.t
 import { packBatches } from '../log-segment.ts';
 import { openStorage } from '../open-storage.ts';
 import type { AppendBatch, LogRow } from '../storage-adapter.ts';
-import { LogWriter, type WriteOperation, type WriteResult } from './log-writer.ts';
+import { StoreWriter, type WriteOperation, type WriteResult } from './log-writer.ts';
 import { readIdentity } from './node-row.ts';
 import { readPartitions } from './partition-rows.ts';
 import type { Query, SqlRow, Statement, Step } from './query.ts';
@@ -97,7 +97,7 @@ function runCounting<Result>(database: Database.Database, query: Query<Result>):
 
 /** Runs a write with all its transactions. Returns the round trips of the selects in each. */
 function write(ask: Ask, operation: WriteOperation): number[] {
-  const store = new LogWriter(ask(readIdentity()).result, ask(readPartitions()).result);
+  const store = new StoreWriter(ask(readIdentity()).result, ask(readPartitions()).result);
   const roundTrips: number[] = [];
   for (let next: WriteOperation | undefined = operation; next !== undefined; ) {
     const asked: Asked<WriteResult> = ask(store.write(next, noGuard()));

@@ -7,7 +7,7 @@ import type { DatabaseServer, ServerConnection } from '../dialects/server/databa
 import { runTransaction } from '../dialects/server/run-transaction.ts';
 import { type DatabaseAddress, parseDatabaseAddress } from '../dialects/server/server-address.ts';
 import { packBatches } from '../log-segment.ts';
-import { LogWriter, type WriteOperation } from '../queries/log-writer.ts';
+import { StoreWriter, type WriteOperation } from '../queries/log-writer.ts';
 import { beginBoot } from '../queries/node-row.ts';
 import { readPartitions } from '../queries/partition-rows.ts';
 import {
@@ -154,7 +154,7 @@ async function tryAll(run: Run, partition: number, end: number): Promise<void> {
     await run(operation.kind, performReadAhead(operation));
   }
   const node = await run('open', beginBoot(randomUUID(), randomUUID()));
-  const store = new LogWriter(node, await run('open', readPartitions()));
+  const store = new StoreWriter(node, await run('open', readPartitions()));
   for (const operation of writesTo(partition, end)) {
     store.keep(await run(operation.kind, store.write(operation)));
   }

@@ -1,18 +1,18 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { LogHistory } from './log-history.ts';
+import { HistoryTrimPoints } from './log-history.ts';
 
 const minute = 60_000;
 const hour = 60 * minute;
 const start = 1_000 * hour;
 
-function createHistory(bytes = 2 ** 26): LogHistory {
-  const history = new LogHistory();
+function createHistory(bytes = 2 ** 26): HistoryTrimPoints {
+  const history = new HistoryTrimPoints();
   history.limits = { bytes, ms: hour };
   return history;
 }
 
-function restarted(history: LogHistory, trimmed: number, offset: number): LogHistory {
+function restarted(history: HistoryTrimPoints, trimmed: number, offset: number): HistoryTrimPoints {
   const next = createHistory();
   next.restore(history.pointsAt(offset), trimmed, offset);
   return next;

@@ -25,7 +25,7 @@ const unknownDate = Number.POSITIVE_INFINITY;
  * Tracks the size and age of a log's history, to find the offset at which to trim it. Replicas may
  * differ in it.
  */
-export class LogHistory {
+export class HistoryTrimPoints {
   /** The limits that the history should keep. They set the distance between new trim points. */
   limits: HistoryLimits = { bytes: Number.POSITIVE_INFINITY, ms: Number.POSITIVE_INFINITY };
   /**

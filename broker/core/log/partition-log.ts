@@ -3,7 +3,7 @@ import { Entry, type IEntry, ReplicaState } from '../../../proto/log/log-message
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { assert, fail } from '../assert.ts';
 import { EpochStarts, type LeaderEpochStart } from './epoch-starts.ts';
-import { LogHistory } from './log-history.ts';
+import { HistoryTrimPoints } from './log-history.ts';
 import { batchEndOf, type RowBatch } from './row-batch.ts';
 import type { StateMachine } from './state-machine.ts';
 
@@ -51,7 +51,7 @@ export const emptyLog: StoredLog = { floor: 0, end: 0, highWatermark: 0, starts:
  */
 export class PartitionLog<F extends StateMachine = StateMachine> {
   readonly state: F;
-  readonly span = new LogHistory();
+  readonly span = new HistoryTrimPoints();
   /** The date of the newest applied entry, apart from the starts of epochs. 0 if it is unknown. */
   writtenAt = 0;
   /** The log has no gaps from here on. Below, only entries that are still needed remain. */

@@ -10,7 +10,7 @@ import {
 } from '../../../proto/log/log-messages.ts';
 import { type WorkerIdentity, workerKey } from '../../../proto/shared/diagnosis/worker-name.ts';
 import { AttemptHistory } from '../diagnosis/attempts/attempt-history.ts';
-import { HeldJobs } from '../diagnosis/attempts/held-jobs.ts';
+import { JobsOnHold } from '../diagnosis/attempts/held-jobs.ts';
 import { PartitionTimings } from '../diagnosis/trends/group-timings.ts';
 import { DeadlineBuckets } from '../dispatch/deadline-buckets.ts';
 import type { DispatchContext } from '../dispatch/dispatch-context.ts';
@@ -125,7 +125,7 @@ export class LeaderContext implements DispatchContext {
   readonly failureStreaks = new FailureStreaks();
   readonly debounceDeadlines = new DebounceDeadlines();
   readonly attempts = new AttemptHistory();
-  readonly heldJobs = new HeldJobs();
+  readonly heldJobs = new JobsOnHold();
   readonly timings = new PartitionTimings();
   readonly rateLimits = new RateLimits();
   readonly bottleneckTracker = new BottleneckTracker();

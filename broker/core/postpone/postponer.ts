@@ -15,7 +15,7 @@ import { KeyExpiryTimes, mayHaveJoinedLate } from './key-expiry-times.ts';
 import { followsTtl, hasConditions, type PostponeRule } from './postpone-rule.ts';
 import type { Stager } from './postponed-message-stager.ts';
 import { postponedAt, ruleById } from './postponed-messages.ts';
-import { RuleChanges } from './rule-changes.ts';
+import { RuleChangeWriter } from './rule-changes.ts';
 import {
   type CheckedMessage,
   hasWaited,
@@ -86,7 +86,7 @@ class RunningRule {
  */
 export class Postponer extends LeaderPart {
   override readonly isBackground = true;
-  readonly changes: RuleChanges;
+  readonly changes: RuleChangeWriter;
   readonly #staging: Stager;
   readonly #scheduledMax: number;
   /** The rules by the id of their group. */
@@ -108,7 +108,7 @@ export class Postponer extends LeaderPart {
     scheduledMax = 0.9 * limits.scheduledMax,
   ) {
     super(leader);
-    this.changes = new RuleChanges(leader, due);
+    this.changes = new RuleChangeWriter(leader, due);
     this.#staging = staging;
     this.#scheduledMax = scheduledMax;
   }

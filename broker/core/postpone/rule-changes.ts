@@ -15,7 +15,7 @@ import { followsTtl, hasConditions } from './postpone-rule.ts';
 import { postponedCount } from './postponed-messages.ts';
 
 /** Appends the entries that set, undo and end rules of postponement. */
-export class RuleChanges {
+export class RuleChangeWriter {
   readonly #leader: LeaderContext;
   readonly #due: DueMessages;
 

@@ -56,7 +56,7 @@ import { updatePreviewRoutes } from './routes/update-previews.ts';
 import { userRoutes } from './routes/users.ts';
 import { SocketRegistry } from './socket/socket-upgrade.ts';
 import { EventStreamRegistry } from './sse/event-stream-registry.ts';
-import { FeedViewers } from './sse/feed-viewers.ts';
+import { FeedViewerLimiter } from './sse/feed-viewers.ts';
 import { staggerFirstRequests } from './stagger-first-requests.ts';
 import { limitResponses } from './unsent-responses.ts';
 
@@ -202,7 +202,7 @@ export function buildApp(options: AppOptions, tls?: SecureContextOptions): Fasti
     clock,
     waiting,
     streams,
-    viewers: new FeedViewers(waiting),
+    viewers: new FeedViewerLimiter(waiting),
     programs: new ClientProgramCounter(),
   };
   allowOrigins(app, options.allowedOrigins);

@@ -11,7 +11,7 @@ import { isSmallBody } from './heartbeat-rate-limit.ts';
 import type { LongPolls } from './long-polls.ts';
 import type { ListenerClock } from './sse/event-stream.ts';
 import type { EventStreamRegistry } from './sse/event-stream-registry.ts';
-import type { FeedViewers } from './sse/feed-viewers.ts';
+import type { FeedViewerLimiter } from './sse/feed-viewers.ts';
 
 const requestIdForm = /^[\x20-\x7e]{1,128}$/;
 
@@ -135,7 +135,7 @@ export function identifyByToken(
 export interface RouteContext extends Pick<ListenerContext, 'router' | 'auth' | 'log' | 'metrics'> {
   readonly waiting: LongPolls;
   readonly streams: EventStreamRegistry;
-  readonly viewers: FeedViewers;
+  readonly viewers: FeedViewerLimiter;
   readonly clock: ListenerClock & { earliest(): number };
   readonly programs: ClientProgramCounter;
 }

@@ -2,7 +2,11 @@ import type { Socket } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { HighChurnMap } from '../../../proto/shared/high-churn-map.ts';
-import type { BlockingBudget, Reservation, ResponseReader } from '../../runtime/blocking-budget.ts';
+import type {
+  BlockingMemoryBudget,
+  Reservation,
+  ResponseReader,
+} from '../../runtime/blocking-budget.ts';
 import { SlowReaderDetector } from '../slow-reader-detector.ts';
 import type { PayerOf } from './pipelined-requests.ts';
 
@@ -25,7 +29,7 @@ export class UnsentResponses implements ResponseReader {
   /** The responses that are built and not written yet. */
   readonly #reservations = new HighChurnMap<Reservation, true>();
 
-  private constructor(budget: BlockingBudget, socket: Socket) {
+  private constructor(budget: BlockingMemoryBudget, socket: Socket) {
     this.#socket = socket;
     this.#progress = new SlowReaderDetector(socket);
     if (socket.destroyed) {
@@ -40,7 +44,7 @@ export class UnsentResponses implements ResponseReader {
     });
   }
 
-  static of(budget: BlockingBudget, socket: Socket): UnsentResponses {
+  static of(budget: BlockingMemoryBudget, socket: Socket): UnsentResponses {
     let responses = UnsentResponses.#bySocket.get(socket);
     if (responses === undefined) {
       responses = new UnsentResponses(budget, socket);
@@ -91,7 +95,7 @@ const counted = new WeakSet<object>();
 
 /** Counts the response to a request until it is written. */
 export function countResponse(
-  budget: BlockingBudget,
+  budget: BlockingMemoryBudget,
   user: string,
   { raw, request }: FastifyReply,
   bytes: number,
@@ -112,7 +116,7 @@ const referenceRoutes = /^\/(docs|openapi\.json)/;
  */
 function isRefused(
   request: FastifyRequest,
-  budget: BlockingBudget,
+  budget: BlockingMemoryBudget,
   user: string,
   bytes: number,
 ): boolean {
@@ -128,7 +132,7 @@ function isRefused(
 /** Counts every response until it is written. */
 export function limitResponses(
   app: FastifyInstance,
-  budget: BlockingBudget,
+  budget: BlockingMemoryBudget,
   payerOf: PayerOf,
 ): void {
   app.addHook('onSend', (request, reply, given: string | Buffer | undefined, done) => {

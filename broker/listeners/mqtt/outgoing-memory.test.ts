@@ -1,13 +1,17 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { BlockingBudget } from '../../runtime/blocking-budget.ts';
+import { BlockingMemoryBudget } from '../../runtime/blocking-budget.ts';
 import { systemAfter } from '../../runtime/time/clock.ts';
 import { OutgoingMemory } from './outgoing-memory.ts';
 
 test('a client is stalled only if memory is short and it takes nothing, and a large packet gets more time', () => {
-  const memory = new OutgoingMemory(new BlockingBudget('outgoing', 1_000_000, systemAfter), 'ana', {
-    recordProblem() {},
-  });
+  const memory = new OutgoingMemory(
+    new BlockingMemoryBudget('outgoing', 1_000_000, systemAfter),
+    'ana',
+    {
+      recordProblem() {},
+    },
+  );
   memory.add(500_000);
   assert.equal([memory.isOverdue(0, 0), memory.isOverdue(60_000, 0)], [false, false]);
   memory.add(500_000);

@@ -1,5 +1,5 @@
 import type { BudgetReservation, MemoryBudget } from '../../core/memory/memory-budget.ts';
-import type { BlockingBudget } from '../../runtime/blocking-budget.ts';
+import type { BlockingMemoryBudget } from '../../runtime/blocking-budget.ts';
 import type { ClientStats } from './client-stats.ts';
 import { heapBytes } from './mqtt-limits.ts';
 
@@ -60,7 +60,7 @@ function wake(line: Set<Waiter>): void {
  * share is used up.
  */
 export class OutgoingMemory implements Disposable {
-  readonly #budget: BlockingBudget;
+  readonly #budget: BlockingMemoryBudget;
   readonly #user: string;
   readonly #holding: BudgetReservation;
   readonly #line: Set<Waiter>;
@@ -70,7 +70,11 @@ export class OutgoingMemory implements Disposable {
   #stalledSince: number | undefined;
   #isDisposed = false;
 
-  constructor(budget: BlockingBudget, user: string, counts: Pick<ClientStats, 'recordProblem'>) {
+  constructor(
+    budget: BlockingMemoryBudget,
+    user: string,
+    counts: Pick<ClientStats, 'recordProblem'>,
+  ) {
     this.#budget = budget;
     this.#user = user;
     this.#holding = budget.hold(user, 0);

@@ -12,7 +12,7 @@ import { type Actor, may } from '../../core/catalog/access/authorize.ts';
 import { storedActor } from '../../core/catalog/access/resource-access.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import type { ClientCalls } from '../mqtt/client-types.ts';
-import type { MqttTopics } from '../mqtt/mqtt-topics.ts';
+import type { MqttTopicService } from '../mqtt/mqtt-topics.ts';
 import {
   closeness,
   type DeliveryExplanation,
@@ -25,7 +25,7 @@ import {
 
 export interface MqttSources {
   readonly clients: ClientCalls;
-  readonly mqttTopics: MqttTopics;
+  readonly mqttTopics: MqttTopicService;
 }
 
 interface Client {

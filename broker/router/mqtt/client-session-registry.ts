@@ -14,9 +14,9 @@ import { withinTime } from '../../runtime/time/clock.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import { ignoreRefusal, retryWhileTemporary } from '../topics/retry-temporary-errors.ts';
 import { ClientSession, type OnEnded, type SessionHost } from './client-session.ts';
-import { ConnectionRecorder } from './connection-recorder.ts';
+import { SessionCatalogWriter } from './connection-recorder.ts';
 import { DeviceProblemTracker } from './device-problem-tracker.ts';
-import type { MqttMessage, MqttTopics } from './mqtt-topics.ts';
+import type { MqttMessage, MqttTopicService } from './mqtt-topics.ts';
 import { PartitionInboxClient } from './partition-inbox-client.ts';
 import { SessionRouteUpdater } from './session-route-updater.ts';
 import { nodeGoneMs, SessionSweeper } from './session-sweeper.ts';
@@ -66,7 +66,7 @@ const notCovered = {
  * cluster.
  */
 export class ClientSessionRegistry implements SessionHost {
-  readonly log: ConnectionRecorder;
+  readonly log: SessionCatalogWriter;
   readonly devices: DeviceProblemTracker;
   readonly #ports = new Map<number, PartitionInboxClient>();
   readonly #catalog: CatalogService;
@@ -107,12 +107,12 @@ export class ClientSessionRegistry implements SessionHost {
 
   constructor(
     catalog: CatalogService,
-    topics: Pick<MqttTopics, 'publish' | 'routesOf'> & TopicPermissions,
+    topics: Pick<MqttTopicService, 'publish' | 'routesOf'> & TopicPermissions,
   ) {
     const { runtime } = catalog;
     this.#catalog = catalog;
     this.#topics = topics;
-    this.log = new ConnectionRecorder(runtime, topics);
+    this.log = new SessionCatalogWriter(runtime, topics);
     this.devices = new DeviceProblemTracker(catalog);
     this.#routes = new SessionRouteUpdater(this.log, topics);
     this.#sweeper = new SessionSweeper(this.log, ({ epoch, process, serial }) => {

@@ -11,7 +11,7 @@ import {
 } from '../../core/mqtt/mqtt-session-record.ts';
 import { type After, withinTime } from '../../runtime/time/clock.ts';
 import { ignoreRefusal, retryWhileTemporary } from '../topics/retry-temporary-errors.ts';
-import { type ConnectionRecorder, sessionLimitError } from './connection-recorder.ts';
+import { type SessionCatalogWriter, sessionLimitError } from './connection-recorder.ts';
 import type { PartitionInboxClient } from './partition-inbox-client.ts';
 import { SessionInbox } from './session-inbox.ts';
 
@@ -34,7 +34,7 @@ type OnRefused = (filter: string, error: unknown) => void;
 
 /** The parts of a node that all its sessions share. */
 export interface SessionHost {
-  readonly log: ConnectionRecorder;
+  readonly log: SessionCatalogWriter;
   /** The handles for reading and acking the stored messages of MQTT sessions, by partition. */
   readonly ports: ReadonlyMap<number, PartitionInboxClient>;
   /** Stops tracking an MQTT connection on this node, after its disconnect has been recorded. */

@@ -11,7 +11,7 @@ import {
 } from '../../core/mqtt/mqtt-session-record.ts';
 import { BatchedTask } from '../../runtime/batched-task.ts';
 import type { NodeRuntime } from '../../runtime/node-runtime.ts';
-import type { MqttTopics } from './mqtt-topics.ts';
+import type { MqttTopicService } from './mqtt-topics.ts';
 
 /**
  * Options for an MQTT disconnect: whether to discard the last will, and a new expiry for the
@@ -34,20 +34,20 @@ const willAttemptMs = 5_000;
  * Records MQTT connects and disconnects in the catalog, and publishes last wills. Each call is safe
  * to retry.
  */
-export class ConnectionRecorder {
+export class SessionCatalogWriter {
   readonly runtime: NodeRuntime;
   /**
    * The longest time for which the session of an absent client is kept. It is a setting of the
    * node.
    */
   expiryMsMax = Number.POSITIVE_INFINITY;
-  readonly #topics: Pick<MqttTopics, 'publish'>;
+  readonly #topics: Pick<MqttTopicService, 'publish'>;
   readonly #entries = new BatchedTask<Uint8Array, undefined>(async (entries) => {
     await this.runtime.catalogClient.appendClientEntries(entries);
     return [];
   });
 
-  constructor(runtime: NodeRuntime, topics: Pick<MqttTopics, 'publish'>) {
+  constructor(runtime: NodeRuntime, topics: Pick<MqttTopicService, 'publish'>) {
     this.runtime = runtime;
     this.#topics = topics;
   }

@@ -89,7 +89,7 @@ const deletionRetryMs = 200;
 const quotaRetryMs = 2_000;
 
 /** The router's calls for MQTT. They take topic names and filters as the client wrote them. */
-export class MqttTopics {
+export class MqttTopicService {
   readonly #catalog: CatalogService;
   readonly #automatic: AutomaticTopics;
   readonly #queues: readonly MqttPublishBatcher[];

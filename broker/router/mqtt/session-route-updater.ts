@@ -1,8 +1,8 @@
 import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { storedActor } from '../../core/catalog/access/resource-access.ts';
 import { filterOf, type MqttSessionRecord } from '../../core/mqtt/mqtt-session-record.ts';
-import type { ConnectionRecorder } from './connection-recorder.ts';
-import type { MqttTopics } from './mqtt-topics.ts';
+import type { SessionCatalogWriter } from './connection-recorder.ts';
+import type { MqttTopicService } from './mqtt-topics.ts';
 
 /** The filters that one tick compares, so that many sessions do not stall the node. */
 const filtersPerTick = 2_000;
@@ -13,15 +13,15 @@ const filtersPerTick = 2_000;
  * again, so a late update reveals nothing.
  */
 export class SessionRouteUpdater {
-  readonly #log: ConnectionRecorder;
-  readonly #topics: Pick<MqttTopics, 'routesOf'>;
+  readonly #log: SessionCatalogWriter;
+  readonly #topics: Pick<MqttTopicService, 'routesOf'>;
   /** The version of the permissions with which each session was last compared. */
   readonly #compared = new WeakMap<MqttSessionRecord, object>();
   #pass: Iterator<MqttSessionRecord> | undefined;
   /** The end of the catalog when the last pass began. */
   #passFrom = -1;
 
-  constructor(log: ConnectionRecorder, topics: Pick<MqttTopics, 'routesOf'>) {
+  constructor(log: SessionCatalogWriter, topics: Pick<MqttTopicService, 'routesOf'>) {
     this.#log = log;
     this.#topics = topics;
   }

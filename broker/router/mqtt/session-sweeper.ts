@@ -4,7 +4,7 @@ import {
   owesWill,
 } from '../../core/mqtt/mqtt-session-record.ts';
 import { ignoreRefusal } from '../topics/retry-temporary-errors.ts';
-import type { ConnectionRecorder, DisconnectOptions } from './connection-recorder.ts';
+import type { DisconnectOptions, SessionCatalogWriter } from './connection-recorder.ts';
 
 const sweepMs = 500;
 /** A node's clients count as disconnected when the node has not been registered for this long. */
@@ -14,7 +14,7 @@ const busyMax = 5_000;
 
 /** Ends the connections of dead processes, publishes delayed wills and removes expired sessions. */
 export class SessionSweeper {
-  readonly #log: ConnectionRecorder;
+  readonly #log: SessionCatalogWriter;
   readonly #isInUse: (record: MqttSessionRecord) => boolean;
   readonly #busy = new Set<number>();
   /**
@@ -28,7 +28,7 @@ export class SessionSweeper {
    * Creates the periodic cleanup of MQTT sessions. `isInUse` returns whether a connection of this
    * process holds a session, or is just connecting or disconnecting.
    */
-  constructor(log: ConnectionRecorder, isInUse: (record: MqttSessionRecord) => boolean) {
+  constructor(log: SessionCatalogWriter, isInUse: (record: MqttSessionRecord) => boolean) {
     this.#log = log;
     this.#isInUse = isInUse;
   }

@@ -51,7 +51,7 @@ import { canonicalFiltersOf, withPrivatePrefix } from '../../core/routing/topic-
 import type { CatalogService } from '../catalog-service.ts';
 import { leaseKeyOf } from '../groups/group-service.ts';
 import { expectReply } from '../partition-ports.ts';
-import type { MqttTopics } from './mqtt-topics.ts';
+import type { MqttTopicService } from './mqtt-topics.ts';
 import type { ShareGroupLifecycle } from './share-group-lifecycle.ts';
 import { brokerActor, joinedSubscription, namesakeOf } from './share-members.ts';
 
@@ -84,9 +84,9 @@ export interface SharedSubscription {
 export class SharedSubscriptions {
   readonly #catalog: CatalogService;
   readonly #groups: ShareGroupLifecycle;
-  readonly #topics: MqttTopics;
+  readonly #topics: MqttTopicService;
 
-  constructor(catalog: CatalogService, groups: ShareGroupLifecycle, topics: MqttTopics) {
+  constructor(catalog: CatalogService, groups: ShareGroupLifecycle, topics: MqttTopicService) {
     this.#catalog = catalog;
     this.#groups = groups;
     this.#topics = topics;

@@ -5,9 +5,9 @@ import { type Actor, hasPermission, may } from '../../core/catalog/access/author
 import { toMqttFilter } from '../../core/catalog/access/reader-permissions.ts';
 import type { CatalogState } from '../../core/catalog/catalog-state.ts';
 import { canonicalFiltersOf, evenPrivate } from '../../core/routing/topic-filter.ts';
-import type { MqttTopics } from './mqtt-topics.ts';
+import type { MqttTopicService } from './mqtt-topics.ts';
 
-export type TopicPermissions = Pick<MqttTopics, 'mayPublish' | 'coversFilter'>;
+export type TopicPermissions = Pick<MqttTopicService, 'mayPublish' | 'coversFilter'>;
 
 /** The parts of a live or stored session that a token must cover. */
 export interface SessionHoldings {

@@ -23,7 +23,7 @@ interface Burst {
  * Reports bursts of dead letters in the partitions that this node leads, records their timings, and
  * unlists idle queues.
  */
-export class ActivityMonitor {
+export class DeadLetterBurstMonitor {
   readonly #events: EventLog;
   readonly #bursts = new Map<number, Burst>();
   #checkedAt = 0;

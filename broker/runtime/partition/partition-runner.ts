@@ -45,7 +45,7 @@ import type {
   RunnerDependencies,
 } from './partition-runner-interfaces.ts';
 import { grantsLease, PendingRequests, withoutLeases } from './pending-requests.ts';
-import { SendBatcher } from './send-batcher.ts';
+import { SmallPublishBatcher } from './send-batcher.ts';
 
 export type CatalogRunner = PartitionRunner<CatalogInput, CatalogState, CatalogLeader>;
 export type QueueRunner = PartitionRunner<PartitionInput, DataPartitionState, PartitionLeader>;
@@ -80,7 +80,7 @@ export class PartitionRunner<I, F extends StateMachine, M extends LeaderMachine<
   readonly #store: LogStore;
   readonly #deferredPubacks: DeferredPubacks;
   readonly #requests = new PendingRequests();
-  readonly #gathered = new SendBatcher((input) => this.notify(input as I));
+  readonly #gathered = new SmallPublishBatcher((input) => this.notify(input as I));
   readonly #confirms = new HighChurnMap<number, (isLeader: boolean) => void>();
   readonly #toMachine = this.#oneAtATime((input: I | CommonInput) => this.#stepMachine(input));
   readonly #toReplica = this.#oneAtATime((input: ReplicaInput) => this.#stepReplica(input));

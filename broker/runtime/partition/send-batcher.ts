@@ -11,7 +11,7 @@ const heldMax = 256;
  * before that write ends, so they wait here, and then share one step of the core, one batch of the
  * log and one commit.
  */
-export class SendBatcher {
+export class SmallPublishBatcher {
   readonly #notify: (input: InputOf<'publishAll'>) => void;
   readonly #held: Publish[] = [];
   /** Whether the latest request was a send. */

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ignoreUnfinishedRestore } from '../../backups/unfinished-restore.ts';
 import { sql } from '../../generated/sql.ts';
-import { LogWriter, type WriteOperation, type WriteResult } from '../../queries/log-writer.ts';
+import { StoreWriter, type WriteOperation, type WriteResult } from '../../queries/log-writer.ts';
 import {
   type Boot,
   checkBoot,
@@ -75,7 +75,7 @@ export class ServerDialect implements Dialect {
   #reusable: ReusableSpace | undefined;
   /** The database connection that writes, and holds the exclusive lock. */
   #connection: ServerConnection | undefined;
-  #store: LogWriter | undefined;
+  #store: StoreWriter | undefined;
   /** The start of this process, and its last committed write. Undefined if it only reads. */
   #boot: Boot | undefined;
   /** The loss that `open` has reported. */
@@ -259,7 +259,7 @@ export class ServerDialect implements Dialect {
     function* start() {
       yield* endPreviousBoot();
       const node = yield* beginBoot(randomUUID(), name);
-      const store = new LogWriter(node, yield* readPartitions());
+      const store = new StoreWriter(node, yield* readPartitions());
       return { store, position: yield* readWritePosition(), loss: yield* readLoss() };
     }
     const { store, position, loss } = await runTransaction(
@@ -290,7 +290,7 @@ export class ServerDialect implements Dialect {
    * Measures the space for the first time. On a short disk this waits a little for the count of
    * reusable space, because sends would be refused without it.
    */
-  async #watchSpace(store: LogWriter): Promise<void> {
+  async #watchSpace(store: StoreWriter): Promise<void> {
     // A refused count is ignored, so it must not hold up the writes with retries.
     const read = <T>(createQuery: () => Query<T>) =>
       this.#retries.run(

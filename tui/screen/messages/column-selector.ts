@@ -26,7 +26,7 @@ const barWidth = 8;
  * The column that the user has chosen in a list of messages. Its values are counted, and a key
  * filters by its cell.
  */
-export class ColumnSelector {
+export class ColumnValueFilter {
   chosen: MessageColumn | undefined;
   readonly #list: List<ShownMessage>;
   #counted:

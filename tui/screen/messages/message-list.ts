@@ -19,7 +19,7 @@ import type { Screen } from '../screen.ts';
 import { type Area, type Box, type Size, splitColumns } from '../terminal/box.ts';
 import { clickable, type Line, lineText, lineWidth, span } from '../terminal/styled-line.ts';
 import type { StyleToken } from '../terminal/theme.ts';
-import { ColumnSelector } from './column-selector.ts';
+import { ColumnValueFilter } from './column-selector.ts';
 import { decodeActions } from './decode-action.ts';
 import { refusalOfSearch } from './decoded-search-guard.ts';
 import { historyLines } from './message-history.ts';
@@ -87,7 +87,7 @@ export class MessageList extends List<ShownMessage> {
   #table:
     | {
         readonly scope: string | undefined;
-        readonly choice: ColumnSelector;
+        readonly choice: ColumnValueFilter;
         readonly fields: SearchFieldResolver;
       }
     | undefined;
@@ -134,7 +134,11 @@ export class MessageList extends List<ShownMessage> {
   get #current() {
     const scope = this.#spec.scope?.();
     if (this.#table === undefined || this.#table.scope !== scope) {
-      this.#table = { scope, choice: new ColumnSelector(this), fields: new SearchFieldResolver() };
+      this.#table = {
+        scope,
+        choice: new ColumnValueFilter(this),
+        fields: new SearchFieldResolver(),
+      };
     }
     return this.#table;
   }

@@ -1,7 +1,7 @@
 import { type Instance, render, Text, useApp, useIsScreenReaderEnabled } from 'ink';
 import { useRef } from 'react';
 import type { ScreenFrame } from '../draw-frame.ts';
-import { FullScreen } from './components/full-screen.tsx';
+import { ScreenLayout } from './components/full-screen.tsx';
 import { TerminalStyleContext } from './components/row.tsx';
 import { detectTerminalStyle, type TerminalStyle } from './terminal-style.ts';
 
@@ -95,7 +95,7 @@ function App({ frame, terminalStyle, parts }: AppProps) {
   }
   return (
     <TerminalStyleContext value={terminalStyle}>
-      <FullScreen {...frame.picture} />
+      <ScreenLayout {...frame.picture} />
     </TerminalStyleContext>
   );
 }

@@ -26,7 +26,7 @@ export interface HeldJob {
   readonly heldUntil: number;
 }
 
-export class HeldJobs {
+export class JobsOnHold {
   readonly #byGroup = new WeakMap<DeliveryGroup, Map<number, HeldJob>>();
 
   /** Records a failed delivery. `hold` is the one that its nack has asked for, if any. */

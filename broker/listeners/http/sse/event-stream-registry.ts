@@ -2,24 +2,29 @@ import { limits } from '../../../../proto/limits.ts';
 import { BrokerError } from '../../../core/broker-error.ts';
 import { leasesOf } from '../../../router/groups/group-consumer.ts';
 import type { SettleRequest, SettleResult } from '../../../router/messages/message-types.ts';
-import { EventStream, type ListenerClock, leaseEnd, type StreamOptions } from './event-stream.ts';
+import {
+  ConsumerStream,
+  type ListenerClock,
+  leaseEnd,
+  type StreamOptions,
+} from './event-stream.ts';
 import { InFlightEvents } from './in-flight-events.ts';
 
 const tickMs = 250;
 
-type StreamContext = Omit<ConstructorParameters<typeof EventStream>[0], 'sent'>;
+type StreamContext = Omit<ConstructorParameters<typeof ConsumerStream>[0], 'sent'>;
 
 /**
  * Tracks a listener's open streams of server-sent events, and disconnected ones whose consumers may
  * reconnect.
  */
 export class EventStreamRegistry {
-  readonly #open = new Set<EventStream>();
+  readonly #open = new Set<ConsumerStream>();
   /**
    * Disconnected consumer streams with unacked messages, oldest first. They are kept for a
    * reconnect.
    */
-  readonly #broken = new Set<EventStream>();
+  readonly #broken = new Set<ConsumerStream>();
   readonly #byLease = new Map<string, InFlightEvents>();
   readonly #clock: ListenerClock;
   #timer: NodeJS.Timeout | undefined;
@@ -42,7 +47,7 @@ export class EventStreamRegistry {
    * `lastEventId`. On resuming, later messages are released for redelivery. With automatic acks,
    * the others are acked.
    */
-  async begin(context: StreamContext, lastEventId: string | undefined): Promise<EventStream> {
+  async begin(context: StreamContext, lastEventId: string | undefined): Promise<ConsumerStream> {
     const earlier =
       lastEventId === undefined ? undefined : this.#find(context.options, lastEventId);
     if (earlier === undefined) {
@@ -50,7 +55,7 @@ export class EventStreamRegistry {
     } else {
       this.#handOver(earlier);
     }
-    const stream = new EventStream({
+    const stream = new ConsumerStream({
       ...context,
       sent: earlier?.sent ?? new InFlightEvents(this.#byLease),
     });
@@ -68,7 +73,7 @@ export class EventStreamRegistry {
    * Marks a consumer's stream as disconnected. It can be resumed until the leases of its messages
    * expire.
    */
-  end(stream: EventStream): void {
+  end(stream: ConsumerStream): void {
     if (!this.#open.delete(stream)) {
       return;
     }
@@ -99,9 +104,9 @@ export class EventStreamRegistry {
   /**
    * Finds the stream that a reconnecting consumer resumes. `id` is the last message that it saw.
    */
-  #find(options: StreamOptions, id: string): EventStream | undefined {
+  #find(options: StreamOptions, id: string): ConsumerStream | undefined {
     // A redelivered message may be in several streams. The one with the fewest later events wins.
-    let found: EventStream | undefined;
+    let found: ConsumerStream | undefined;
     let least = Number.POSITIVE_INFINITY;
     for (const stream of [...this.#broken, ...this.#open]) {
       const after = isSameConsumer(stream.options, options)
@@ -116,13 +121,13 @@ export class EventStreamRegistry {
     return found;
   }
 
-  #handOver(earlier: EventStream): void {
+  #handOver(earlier: ConsumerStream): void {
     this.#open.delete(earlier);
     this.#broken.delete(earlier);
     earlier.handOver();
   }
 
-  #remember(stream: EventStream): void {
+  #remember(stream: ConsumerStream): void {
     this.#broken.add(stream);
     const { user } = stream.options.identity;
     const own = [...this.#broken].filter(({ options }) => options.identity.user === user);
@@ -131,7 +136,7 @@ export class EventStreamRegistry {
     }
   }
 
-  #forget(stream: EventStream): void {
+  #forget(stream: ConsumerStream): void {
     this.#broken.delete(stream);
     stream.sent.endAll();
   }
@@ -197,7 +202,7 @@ function recordSettlement(
  * Resumes a consumer's stream after message `id`, and releases later messages for redelivery. With
  * automatic acks, it acks the messages up to the first delivery of `id`.
  */
-async function resume(stream: EventStream, id: string, now: number): Promise<void> {
+async function resume(stream: ConsumerStream, id: string, now: number): Promise<void> {
   const { sent, options } = stream;
   const unseen = sent.takeAfter(id, options.autoAck ? 'first' : 'last').map(({ lease }) => lease);
   const seen = sent.openWhere(() => true);

@@ -7,7 +7,7 @@ import type { GroupCalls } from '../../../router/groups/group-types.ts';
 import type { Delivery } from '../../../router/messages/message-types.ts';
 import { NodeMemory } from '../../../runtime/node-memory.ts';
 import { alice } from '../../../test/rig/http/with-http-edge.ts';
-import { EventStream } from './event-stream.ts';
+import { ConsumerStream } from './event-stream.ts';
 import { InFlightEvents } from './in-flight-events.ts';
 
 const delivery = (n: number): Delivery => ({
@@ -118,7 +118,7 @@ async function withStream(body: (streaming: Streaming) => Promise<void>): Promis
     router: { memory: new NodeMemory() },
   };
   const sent = new InFlightEvents(new Map());
-  const stream = new EventStream({
+  const stream = new ConsumerStream({
     edge,
     options,
     raw: connection as never,

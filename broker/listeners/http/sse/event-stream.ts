@@ -53,7 +53,7 @@ const opening = 'retry: 1000\n\n';
  * backpressure. Messages that cannot be written are released for redelivery. That requires knowing
  * when an event was flushed, which `@fastify/sse` does not report.
  */
-export class EventStream {
+export class ConsumerStream {
   readonly options: StreamOptions;
   readonly sent: InFlightEvents;
   readonly #edge: StreamContext['edge'];

@@ -21,7 +21,7 @@ export interface FeedViewer {
 const reservedPart = 0.1;
 
 /** Shares a user's waiting calls among the viewers of feeds. */
-export class FeedViewers {
+export class FeedViewerLimiter {
   readonly #waiting: Pick<LongPolls, 'begin' | 'slotsOf'>;
   /** The number of open calls with tickets, by user and feed. */
   readonly #withTickets = new HighChurnMap<string, number>();

@@ -1,4 +1,4 @@
-import type { LiveMessage, MqttTopics } from '../../../router/mqtt/mqtt-topics.ts';
+import type { LiveMessage, MqttTopicService } from '../../../router/mqtt/mqtt-topics.ts';
 import type { NodeRouter } from '../../../router/node-router.ts';
 import type { NaivePartition } from '../models/naive-partition.ts';
 import { isAscending } from '../models/naive-queue.ts';
@@ -46,7 +46,11 @@ export class LiveClient implements Participant {
     }
   }
 
-  async #connect(topics: MqttTopics, node: SimulatedNode, isOpen: () => boolean): Promise<void> {
+  async #connect(
+    topics: MqttTopicService,
+    node: SimulatedNode,
+    isOpen: () => boolean,
+  ): Promise<void> {
     if (!topics.isEnabled) {
       return;
     }
@@ -84,7 +88,7 @@ export class LiveClient implements Participant {
   }
 
   /** Publishes one message. Returns its offset, or none if the node stops. */
-  async #publish(topics: MqttTopics, name: string): Promise<number[]> {
+  async #publish(topics: MqttTopicService, name: string): Promise<number[]> {
     const { ledger, actor, time } = this.#cluster.world;
     const text = `live/${this.#sent++}`;
     ledger.sendAsked(text, { target: name, dueAt: 0, dedupId: undefined, at: time.now });

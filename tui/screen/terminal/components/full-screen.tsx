@@ -7,7 +7,7 @@ import { Pane } from './pane.tsx';
 import { memoByContent, Row } from './row.tsx';
 
 /** The whole screen. If nothing in it has changed, Ink does no work. */
-export const FullScreen = memoByContent(function FullScreen({
+export const ScreenLayout = memoByContent(function ScreenLayout({
   size,
   header,
   panes,

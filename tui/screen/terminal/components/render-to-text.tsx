@@ -2,14 +2,14 @@ import { stripVTControlCharacters } from 'node:util';
 import { renderToString } from 'ink';
 import type { Picture } from '../../draw-frame.ts';
 import type { TerminalStyle } from '../terminal-style.ts';
-import { FullScreen } from './full-screen.tsx';
+import { ScreenLayout } from './full-screen.tsx';
 import { TerminalStyleContext } from './row.tsx';
 
 /** Draws a picture without a terminal. The text has Ink's escape sequences. */
 export const renderStyledText = (picture: Picture, terminalStyle: TerminalStyle): string =>
   renderToString(
     <TerminalStyleContext value={terminalStyle}>
-      <FullScreen {...picture} />
+      <ScreenLayout {...picture} />
     </TerminalStyleContext>,
     { columns: picture.size.width },
   );

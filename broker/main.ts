@@ -31,14 +31,14 @@ import {
 import { outageText } from './runtime/store/disk-space-monitor.ts';
 import { type MaintenanceSettings, maintenanceDefaults } from './runtime/store/maintenance.ts';
 import type { StoreGuard } from './runtime/store/store-guard.ts';
-import { isUnavailable } from './runtime/store/store-loss.ts';
+import { isUnavailable } from './runtime/store/classify-store-errors.ts';
 import { afterOn, machineClock, withinTime } from './runtime/time/clock.ts';
 import { CredentialExpiryMonitor } from './runtime/time/credential-expiry-monitor.ts';
 import { followMachineClock } from './runtime/time/follow-machine-clock.ts';
 import { NodeClock } from './runtime/time/node-clock.ts';
 import { CertificateRenewal } from './start/certificate-renewal.ts';
-import type { ClusterSettings } from './start/cluster-settings.ts';
-import { createLog } from './start/create-log.ts';
+import type { ClusterSettings } from './start/cluster-settings-types.ts';
+import { createLog } from './start/create-logger.ts';
 import { isDamagedFile, setDamagedStoreAside } from './start/damaged-store.ts';
 import { failureTimers } from './start/failure-detection-timers.ts';
 import { stderrOutput } from './start/log-output.ts';

@@ -12,7 +12,7 @@ import {
   checkRange,
   invalid,
 } from './partition-rules.ts';
-import type { WriteOperation } from './queries/log-writer.ts';
+import type { WriteOperation } from './queries/store-writer.ts';
 import type { ReadKind, ReadOperation, ReadResult } from './queries/read-operation.ts';
 import {
   type AppendBatch,

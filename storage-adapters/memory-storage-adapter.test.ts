@@ -1,5 +1,5 @@
 import { test } from 'uvu';
-import { registerStoreTests } from './conformance/conformance.ts';
+import { registerStoreTests } from './conformance/register-with-uvu.ts';
 import { MemoryStorageAdapter } from './memory-storage-adapter.ts';
 
 registerStoreTests({

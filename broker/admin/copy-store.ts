@@ -11,7 +11,7 @@ import {
   type StorageAdapter,
   StorageError,
 } from '../../storage-adapters/storage-adapter.ts';
-import { toBatches } from '../core/log/row-batch.ts';
+import { toBatches } from '../core/log/columnar-entry-batch.ts';
 import { restorePartitionState, storedBlocks } from '../runtime/store/snapshot.ts';
 import { heldReplicasOf } from '../runtime/store/store-metadata.ts';
 import { storedRows } from '../runtime/store/stored-rows.ts';

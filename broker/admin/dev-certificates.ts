@@ -9,7 +9,7 @@ import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node
 import { isIP, SocketAddress } from 'node:net';
 import { join } from 'node:path';
 import { limits } from '../../proto/limits.ts';
-import { nodeUri } from '../../proto/shared/text/node-uri.ts';
+import { nodeUri } from '../../proto/shared/text/node-certificate-uri.ts';
 import { fileTextOf } from '../../proto/shared/text/text-file.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { certificatesIn } from './certificate-chains.ts';

@@ -3,7 +3,7 @@ import { parseZooKeeperUrl } from '../coordinator/zookeeper/parse-zookeeper-url.
 import { ZooKeeperCoordinator } from '../coordinator/zookeeper/zookeeper-coordinator.ts';
 import type { RecoveryPlan } from '../core/cluster/recovery/plan-recovery.ts';
 import type { CoordinatorView } from '../core/cluster/recovery/store-admission.ts';
-import { RecoveryRefusal } from '../core/cluster/recovery/survey-stores.ts';
+import { RecoveryRefusal } from '../core/cluster/recovery/combine-store-reports.ts';
 import {
   applyRecoveryPlan,
   prepareRecovery,

@@ -10,7 +10,7 @@ import {
 import { basename, dirname, join } from 'node:path';
 import { isDatabaseUrl } from '../../proto/shared/text/database-url.ts';
 import { copyStoppedSqlite } from '../../storage-adapters/backups/back-up-sqlite.ts';
-import { requireReadable } from '../../storage-adapters/backups/backup-rows.ts';
+import { requireReadable } from '../../storage-adapters/backups/read-backup-rows.ts';
 import {
   type LockedDatabase,
   withLockedDatabase,

@@ -5,7 +5,7 @@ import { endsWithKey } from '../core/catalog/catalog-record.ts';
 import { type AccessClaims, derivedKey, keyIdInUse } from './access-tokens.ts';
 import type { AuthEnvironment, CatalogWriter } from './auth-environment.ts';
 import type { Identity } from './authenticated-user.ts';
-import { mustNotBeExpired } from './token-expiry.ts';
+import { mustNotBeExpired } from './check-token-expiry.ts';
 
 /**
  * A service token in the form that AWS clients take. Nothing of it is stored: every node can

@@ -11,7 +11,7 @@ import { loginDetails } from '../../proto/error-catalogue.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { SigningKeyRecord } from '../core/catalog/catalog-record.ts';
 import type { AuthEnvironment, CatalogWriter } from './auth-environment.ts';
-import { mustNotBeExpired } from './token-expiry.ts';
+import { mustNotBeExpired } from './check-token-expiry.ts';
 
 /**
  * The content of an access token. It holds no permissions: they are looked up at each check, so

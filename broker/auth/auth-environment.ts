@@ -1,4 +1,4 @@
-import type { IEntry } from '../../proto/log/log-messages.ts';
+import type { IEntry } from '../../proto/log/protobuf-types.ts';
 import type { CatalogState } from '../core/catalog/catalog-state.ts';
 import type { After, Clock } from '../runtime/time/clock.ts';
 

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../proto/limits.ts';
-import type { Identity } from './auth.ts';
+import type { Identity } from './auth-interface.ts';
 import { type AuthRig, refusalOf, withAuth } from './test/with-auth.ts';
 
 const ana = { username: 'ana', password: 'correct horse' };

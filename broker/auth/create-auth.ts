@@ -36,7 +36,7 @@ import type {
   UserChange,
   UserView,
   VerifyOptions,
-} from './auth.ts';
+} from './auth-interface.ts';
 import {
   type AuthEnvironment,
   type AuthLog,
@@ -44,7 +44,7 @@ import {
   randomText,
 } from './auth-environment.ts';
 import { AuthenticatedUser } from './authenticated-user.ts';
-import { DevicePasswordChecker } from './device-log-ins.ts';
+import { DevicePasswordChecker } from './device-password-checker.ts';
 import { FeedTickets } from './feed-tickets.ts';
 import { Grants } from './grants.ts';
 import { HeartbeatRateLimit } from './heartbeat-rate-limit.ts';
@@ -62,9 +62,9 @@ import { definitionsOwnedBy, type EndClient, freeUserName, removeUser } from './
 import { replaceSigningKey } from './replace-signing-key.ts';
 import { ServiceTokens, type ServiceTokenView } from './service-tokens.ts';
 import { Sessions } from './sessions.ts';
-import { expiryRefusal } from './token-expiry.ts';
+import { expiryRefusal } from './check-token-expiry.ts';
 import { TokenOwnerLookup } from './token-owner-lookup.ts';
-import { TokenDependencyTracker } from './token-usage-tracker.ts';
+import { TokenDependencyTracker } from './token-dependency-tracker.ts';
 import { definitionsDependingOn, describeAffected } from './user-dependent-definitions.ts';
 
 /**

@@ -6,7 +6,7 @@ import { type AccessClaims, derivedKey, keyIdInUse, keyReplacedError } from './a
 import type { AuthEnvironment } from './auth-environment.ts';
 import type { Identity } from './authenticated-user.ts';
 import { isUnrecorded, passwordFingerprintOf } from './live-sessions.ts';
-import { mustNotBeExpired } from './token-expiry.ts';
+import { mustNotBeExpired } from './check-token-expiry.ts';
 
 export interface FeedTicket {
   readonly ticket: string;

@@ -7,7 +7,7 @@ import {
   isAddressPattern,
   nameOfPattern,
   topicOfPattern,
-} from '../../proto/shared/text/topics/address-pattern.ts';
+} from '../../proto/shared/text/topics/grant-address-pattern.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import {
   type AccessGrant,

@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { loginDetails } from '../../proto/error-catalogue.ts';
 import { limits } from '../../proto/limits.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import type { IssuedTokens } from './auth.ts';
+import type { IssuedTokens } from './auth-interface.ts';
 import { type AuthRig, refusal, refusalOf, withAuth } from './test/with-auth.ts';
 
 const password = 'correct horse';

@@ -1,7 +1,7 @@
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import type { ErrorCode } from '../../proto/error-catalogue.ts';
 import { limits } from '../../proto/limits.ts';
-import type { IEntry } from '../../proto/log/log-messages.ts';
+import type { IEntry } from '../../proto/log/protobuf-types.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { tokensOfPolicies } from '../core/catalog/access/dead-letter-permissions.ts';
 import type { SessionRecord, UserRecord } from '../core/catalog/catalog-record.ts';
@@ -16,7 +16,7 @@ import {
   passwordFingerprintOf,
   unrecordedSessionId,
 } from './live-sessions.ts';
-import { mustNotBeExpired } from './token-expiry.ts';
+import { mustNotBeExpired } from './check-token-expiry.ts';
 
 /**
  * Lifetime of a token whose session could not be recorded. It is short because other nodes never

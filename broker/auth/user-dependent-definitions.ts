@@ -1,5 +1,5 @@
 import type { Affected } from '../../proto/http/users.ts';
-import { type Delegation, delegationsOf } from '../core/catalog/access/delegations.ts';
+import { type Delegation, delegationsOf } from '../core/catalog/access/run-as-permissions.ts';
 import { webhookStopReason } from '../core/catalog/access/webhook-permissions.ts';
 import type { DefinitionRecord } from '../core/catalog/catalog-record.ts';
 import type { CatalogState } from '../core/catalog/catalog-state.ts';

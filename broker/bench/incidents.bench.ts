@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Incident } from '../../proto/shared/diagnosis/incidents/incidents.ts';
+import type { Incident } from '../../proto/shared/diagnosis/incidents/incident-types.ts';
 import { type BenchBroker, startBroker } from './bench-broker.ts';
 import type { Benchmark, BenchResult, Finding, Scale } from './harness/benchmark.ts';
 import { createQueues } from './harness/create-queues.ts';

@@ -1,6 +1,6 @@
 // Measures the memory of a partition's leader with a million waiting messages or keys. Run it with
 // `node --expose-gc`.
-import type { IMessage } from '../../proto/log/log-messages.ts';
+import type { IMessage } from '../../proto/log/protobuf-types.ts';
 import { DataPartitionState } from '../core/groups/data-partition-state.ts';
 import { PartitionLog } from '../core/log/partition-log.ts';
 import { PartitionLeader } from '../core/partition/partition-leader.ts';

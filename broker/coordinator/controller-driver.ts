@@ -7,7 +7,7 @@ import type {
 } from '../core/cluster/controller/controller-view.ts';
 import { peerGroups, type Zones, zonesOf } from '../core/cluster/controller/zones.ts';
 import type { VersionedRecord } from '../core/cluster/replica/partition-record.ts';
-import type { ProposalOutcome } from '../core/cluster/replica/replica-input.ts';
+import type { ProposalOutcome } from '../core/cluster/replica/replica-inputs-and-effects.ts';
 import type {
   AbsentNodes,
   ClusterRecord,

@@ -1,8 +1,8 @@
 import type { Logger } from 'pino';
-import type { BrokerIdentity } from '../../proto/http/broker-identity.ts';
-import type { Auth } from '../auth/auth.ts';
+import type { BrokerIdentity } from '../../proto/http/broker-identity-header.ts';
+import type { Auth } from '../auth/auth-interface.ts';
 import type { NodeMetrics } from '../metrics/node-metrics.ts';
-import type { Router } from '../router/router.ts';
+import type { Router } from '../router/router-interface.ts';
 
 /** Paths of PEM files. */
 export interface TlsFiles {

@@ -6,7 +6,7 @@ import { BrokerError } from '../core/broker-error.ts';
 import type { GroupCalls, SubscriptionCalls } from '../router/groups/group-types.ts';
 import type { QueueView, SubscriptionView, TopicView } from '../router/lists/view-types.ts';
 import type * as api from '../router/messages/message-types.ts';
-import type { Router } from '../router/router.ts';
+import type { Router } from '../router/router-interface.ts';
 import type { CreateTopic } from '../router/topics/topic-types.ts';
 import { auditedFields } from './audited-fields.ts';
 import type { ListenerContext } from './listener.ts';

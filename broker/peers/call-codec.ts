@@ -1,16 +1,16 @@
-import { holdScopes } from '../../proto/holds.ts';
+import { holdScopes } from '../../proto/nack-hold-types.ts';
 import { encodeEach, encodeWithSharedWriter } from '../../proto/log/encode-entries.ts';
-import { Entry, Message } from '../../proto/log/log-messages.ts';
+import { Entry, Message } from '../../proto/log/protobuf-types.ts';
 import type { NodeReport } from '../core/cluster/controller/controller-view.ts';
 import type { LeaseClaim } from '../core/dispatch/leases/lease-token.ts';
 import type {
   PublishMessage,
   SettleAction,
   SettleItem,
-} from '../core/partition/partition-input.ts';
+} from '../core/partition/input-and-effect-types.ts';
 import type { EventPosition } from '../runtime/events/event-log.ts';
-import type { PeerCall } from '../runtime/membership/peer-network.ts';
-import type { PartitionQuery } from '../runtime/queries/partition-query.ts';
+import type { PeerCall } from '../runtime/membership/peer-network-types.ts';
+import type { PartitionQuery } from '../runtime/queries/partition-query-types.ts';
 import { decodeOrThrow, Malformed, numberOf, scalarsOf } from './decode-checks.ts';
 import {
   CallRequest,

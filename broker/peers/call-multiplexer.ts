@@ -6,7 +6,7 @@ import { PartJoiner } from './frame-codec.ts';
 import { asBuffer } from './grpc-service-definition.ts';
 import { CallFrame } from './peer-messages.ts';
 import type { PeerSettings } from './peer-settings.ts';
-import type { StreamWire } from './peer-stream.ts';
+import type { StreamWire } from './replication-stream.ts';
 
 /** The most bodies that travel in parts at once. It is part of the protocol: more are refused. */
 const splitBodiesMax = 4;

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { BrokerError } from '../core/broker-error.ts';
-import { type PeerCall, PeerUnreachable } from '../runtime/membership/peer-network.ts';
+import { type PeerCall, PeerUnreachable } from '../runtime/membership/peer-network-types.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
 import type { GrpcPeerOptions } from './grpc-peer-network.ts';
 import { openCallStream, streamsOpenedBy } from './test/opened-streams.ts';

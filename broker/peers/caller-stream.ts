@@ -6,7 +6,7 @@ import {
   status,
 } from '@grpc/grpc-js';
 import { HighChurnMap } from '../../proto/shared/high-churn-map.ts';
-import { PeerUnreachable } from '../runtime/membership/peer-network.ts';
+import { PeerUnreachable } from '../runtime/membership/peer-network-types.ts';
 import type { After } from '../runtime/time/clock.ts';
 import { CallMultiplexer } from './call-multiplexer.ts';
 import { passThrough, peerService } from './grpc-service-definition.ts';

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Entry } from '../../proto/log/log-messages.ts';
+import { Entry } from '../../proto/log/protobuf-types.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { copyOf } from '../test/rig/copy-of.ts';
 import { decodeCall, encodeCall } from './call-codec.ts';

@@ -5,7 +5,7 @@ import type { PeerConnectivity } from '../core/cluster/connectivity/connectivity
 import type { PeerHealth } from '../core/cluster/node-health/outage-detector.ts';
 import type { AppendRequest, PeerMessage } from '../core/cluster/replica/peer-message.ts';
 import type { StoreLatency } from '../core/cluster/replica/slow-store-detector.ts';
-import type { RowBatch } from '../core/log/row-batch.ts';
+import type { RowBatch } from '../core/log/columnar-entry-batch.ts';
 import type { ReportedClocks } from '../runtime/time/compare-clocks.ts';
 import { decodeOrThrow, Malformed, numberOf, scalarsOf } from './decode-checks.ts';
 import {

@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { withClock } from '../../tui/client/test/with-clock.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { PeerMessage } from '../core/cluster/replica/peer-message.ts';
-import { type PeerCall, PeerUnreachable } from '../runtime/membership/peer-network.ts';
+import { type PeerCall, PeerUnreachable } from '../runtime/membership/peer-network-types.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
 import { encodeMessage } from './frame-codec.ts';
 import type { PeerRefusal } from './peer-identity.ts';

@@ -10,7 +10,7 @@ import {
   type PeerResponse,
   PeerUnreachable,
   type PeerVitals,
-} from '../runtime/membership/peer-network.ts';
+} from '../runtime/membership/peer-network-types.ts';
 import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
 import { type After, withinTime } from '../runtime/time/clock.ts';
 import type { NodeClock } from '../runtime/time/node-clock.ts';
@@ -22,7 +22,7 @@ import { PeerRefusal } from './peer-identity.ts';
 import { PeerLink } from './peer-link.ts';
 import { PeerServer } from './peer-server.ts';
 import { type PeerSettings, peerSettings, withLongerPeerTimers } from './peer-settings.ts';
-import type { BeginStream } from './peer-stream.ts';
+import type { BeginStream } from './replication-stream.ts';
 
 export interface GrpcPeerOptions {
   readonly node: string;

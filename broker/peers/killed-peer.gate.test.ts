@@ -4,7 +4,7 @@ import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { PeerUnreachable } from '../runtime/membership/peer-network.ts';
+import { PeerUnreachable } from '../runtime/membership/peer-network-types.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
 import { startPeer, stopPeer, type TestPeer } from './test/with-peers.ts';
 

@@ -11,7 +11,7 @@ import {
   type PeerCall,
   type PeerResponse,
   PeerUnreachable,
-} from '../runtime/membership/peer-network.ts';
+} from '../runtime/membership/peer-network-types.ts';
 import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
 import type { After } from '../runtime/time/clock.ts';
 import type { NodeClock } from '../runtime/time/node-clock.ts';
@@ -37,7 +37,7 @@ import {
 } from './peer-identity.ts';
 import { Part, SnapshotRequest } from './peer-messages.ts';
 import type { PeerSettings } from './peer-settings.ts';
-import type { StreamDependencies } from './peer-stream.ts';
+import type { StreamDependencies } from './replication-stream.ts';
 import { decodeResponse } from './response-codec.ts';
 import { ChunkDecoder } from './snapshot-codec.ts';
 

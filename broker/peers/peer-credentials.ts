@@ -2,7 +2,7 @@ import { constants, X509Certificate } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
 import { ChannelCredentials, ServerCredentials } from '@grpc/grpc-js';
 import { isLoopbackHost } from '../../proto/shared/text/loopback.ts';
-import { nodeUri } from '../../proto/shared/text/node-uri.ts';
+import { nodeUri } from '../../proto/shared/text/node-certificate-uri.ts';
 import { PeerNetworkError } from './peer-address.ts';
 
 /**

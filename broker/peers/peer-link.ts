@@ -1,7 +1,7 @@
 import { Client, type Metadata, type ServiceError } from '@grpc/grpc-js';
 import { backoffMs } from '../core/backoff.ts';
 import type { PeerMessage } from '../core/cluster/replica/peer-message.ts';
-import type { PeerVitals } from '../runtime/membership/peer-network.ts';
+import type { PeerVitals } from '../runtime/membership/peer-network-types.ts';
 import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
 import type { Vitals } from './frame-codec.ts';
 import { clientOptions, passThrough, peerService } from './grpc-service-definition.ts';
@@ -18,7 +18,7 @@ import {
   PeerRefusal,
   refusalIn,
 } from './peer-identity.ts';
-import { type BeginStream, ReplicationStream, type StreamEnd } from './peer-stream.ts';
+import { type BeginStream, ReplicationStream, type StreamEnd } from './replication-stream.ts';
 import { ReachabilityProbe } from './reachability-probe.ts';
 
 export interface PeerLinkOwner {

@@ -5,7 +5,7 @@ import { connect as connectTls } from 'node:tls';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { makeDevCertificates } from '../admin/dev-certificates.ts';
-import { type PeerCall, PeerUnreachable } from '../runtime/membership/peer-network.ts';
+import { type PeerCall, PeerUnreachable } from '../runtime/membership/peer-network-types.ts';
 import { withTemporaryDirectory } from '../test/rig/temporary-directory.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
 import { PeerNetworkError, parsePeerAddress } from './peer-address.ts';

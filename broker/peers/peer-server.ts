@@ -10,7 +10,7 @@ import {
   status,
 } from '@grpc/grpc-js';
 import { BrokerError } from '../core/broker-error.ts';
-import type { PeerHandlers } from '../runtime/membership/peer-network.ts';
+import type { PeerHandlers } from '../runtime/membership/peer-network-types.ts';
 import type { After } from '../runtime/time/clock.ts';
 import { decodeCall } from './call-codec.ts';
 import { CalleeStream } from './callee-stream.ts';
@@ -30,7 +30,11 @@ import {
   toStatus,
 } from './peer-identity.ts';
 import { Part, SnapshotRequest } from './peer-messages.ts';
-import { type BeginStream, ReplicationStream, type StreamDependencies } from './peer-stream.ts';
+import {
+  type BeginStream,
+  ReplicationStream,
+  type StreamDependencies,
+} from './replication-stream.ts';
 import { encodeError, encodeResponse } from './response-codec.ts';
 import { encodeChunk, encodeSnapshotError } from './snapshot-codec.ts';
 

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { PeerUnreachable } from '../runtime/membership/peer-network.ts';
+import { PeerUnreachable } from '../runtime/membership/peer-network-types.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
 import { withPeers } from './test/with-peers.ts';
 

@@ -1,4 +1,4 @@
-import { PeerUnreachable } from '../runtime/membership/peer-network.ts';
+import { PeerUnreachable } from '../runtime/membership/peer-network-types.ts';
 import { type LinkDependencies, OutgoingCalls, type PeerTarget } from './outgoing-calls.ts';
 
 /**

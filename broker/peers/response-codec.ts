@@ -1,15 +1,15 @@
 // The responses to calls between nodes, as bytes.
 
 import { isErrorCode } from '../../proto/error-catalogue.ts';
-import type { NotHeldReason } from '../../proto/holds.ts';
+import type { NotHeldReason } from '../../proto/nack-hold-types.ts';
 import { encodeWithSharedWriter } from '../../proto/log/encode-entries.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type {
   PublishOutcome,
   RefusedOutcome,
   SettleOutcome,
-} from '../core/partition/partition-input.ts';
-import type { PeerResponse } from '../runtime/membership/peer-network.ts';
+} from '../core/partition/input-and-effect-types.ts';
+import type { PeerResponse } from '../runtime/membership/peer-network-types.ts';
 import type { PeerReply } from '../runtime/membership/peer-reply.ts';
 import { fromClaim } from './call-codec.ts';
 import { decodeOrThrow, Malformed, numberOf } from './decode-checks.ts';

@@ -1,6 +1,6 @@
 import type { ErrorCode } from '../../proto/error-catalogue.ts';
 import { limits } from '../../proto/limits.ts';
-import type { IEntry } from '../../proto/log/log-messages.ts';
+import type { IEntry } from '../../proto/log/protobuf-types.ts';
 import { sumOf } from '../../proto/shared/sum.ts';
 import { reservedTopic } from '../../proto/shared/text/topics/mqtt-names.ts';
 import { BrokerError } from '../core/broker-error.ts';
@@ -20,7 +20,7 @@ import type {
 import type { CatalogState } from '../core/catalog/catalog-state.ts';
 import type { NamedRecords } from '../core/catalog/record-collections.ts';
 import { memoryGrowthOf } from '../core/memory/catalog-heap-estimate.ts';
-import type { OverQuota, ReplyValue } from '../core/partition/partition-input.ts';
+import type { OverQuota, ReplyValue } from '../core/partition/input-and-effect-types.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
 import { AddressGuard } from '../webhook-security/address-guard.ts';
 import { definitionSeenBy } from './groups/webhook-options.ts';

@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { BrokerError } from '../core/broker-error.ts';
 import { withRuntime } from '../runtime/test/with-runtime.ts';
-import type { Router } from './router.ts';
+import type { Router } from './router-interface.ts';
 
 const ann = { user: 'ann', admin: false };
 const { signal } = new AbortController();

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { IEntry } from '../../proto/log/log-messages.ts';
+import type { IEntry } from '../../proto/log/protobuf-types.ts';
 import type { CatalogState } from '../core/catalog/catalog-state.ts';
 import { NamedRecords } from '../core/catalog/record-collections.ts';
 import { type RuntimeRig, withRuntime } from '../runtime/test/with-runtime.ts';

@@ -4,14 +4,14 @@
 import { TopicOptionsPatch } from '../../proto/http/topics.ts';
 import type { CountRange, UpdatePreview } from '../../proto/http/update-preview.ts';
 import { lossCountFeatureLevel } from '../../proto/log/feature-level.ts';
-import type { IEntry } from '../../proto/log/log-messages.ts';
+import type { IEntry } from '../../proto/log/protobuf-types.ts';
 import { deletingOptionsIn } from '../../proto/options.ts';
 import { formatCount } from '../../proto/shared/diagnosis/format-text.ts';
 import type { Actor } from '../core/catalog/access/authorize.ts';
 import type { GroupRecord, TopicRecord } from '../core/catalog/catalog-record.ts';
-import { tighteningOf } from '../core/groups/retention-tightening.ts';
-import { exactRange, mergeRanges } from '../runtime/messages/count-deletions.ts';
-import type { DeletionCounts } from '../runtime/queries/partition-query.ts';
+import { tighteningOf } from '../core/groups/detect-tighter-retention.ts';
+import { exactRange, mergeRanges } from '../runtime/messages/preview-option-deletions.ts';
+import type { DeletionCounts } from '../runtime/queries/partition-query-types.ts';
 import type { CatalogService, RecordOf, ResourceKind } from './catalog-service.ts';
 import { toGroupOptions } from './groups/group-options.ts';
 import { checkFields } from './input-checks.ts';

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { PartitionQuery } from '../runtime/queries/partition-query.ts';
+import type { PartitionQuery } from '../runtime/queries/partition-query-types.ts';
 import { withRuntime } from '../runtime/test/with-runtime.ts';
 import { copyOf } from '../test/rig/copy-of.ts';
 import { PartitionPort } from './partition-ports.ts';

@@ -2,15 +2,15 @@ import { partitionOfQueue } from '../../proto/log/partition-hash.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { Actor } from '../core/catalog/access/authorize.ts';
 import type { GroupRecord, TopicRecord } from '../core/catalog/catalog-record.ts';
-import type { PartitionInput, ReplyValue } from '../core/partition/partition-input.ts';
+import type { PartitionInput, ReplyValue } from '../core/partition/input-and-effect-types.ts';
 import { hostingPartitionsOf } from '../core/routing/hosting-partitions.ts';
 import { parseMessageId } from '../core/routing/message-id.ts';
-import type { PeerCall, PeerResponse } from '../runtime/membership/peer-network.ts';
+import type { PeerCall, PeerResponse } from '../runtime/membership/peer-network-types.ts';
 import { type PeerReply, unpackReply } from '../runtime/membership/peer-reply.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
 import type { QueueRunner, RequestInputs } from '../runtime/partition/partition-runner.ts';
 import { publishInParts } from '../runtime/partition/publish-in-parts.ts';
-import type { PartitionQuery, QueryResultOf } from '../runtime/queries/partition-query.ts';
+import type { PartitionQuery, QueryResultOf } from '../runtime/queries/partition-query-types.ts';
 
 /**
  * Sends requests and queries to a partition's leader. They are plain data, so the leader may be on

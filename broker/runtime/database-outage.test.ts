@@ -8,7 +8,7 @@ import type { NodeRouter } from '../router/node-router.ts';
 import { withTemporaryDirectory } from '../test/rig/temporary-directory.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
 import { testNodeSettings } from '../test/rig/with-node.ts';
-import { isLossOfStore } from './store/store-loss.ts';
+import { isLossOfStore } from './store/classify-store-errors.ts';
 import { FaultyStorage } from './test/faulty-storage.ts';
 import { type RuntimeRig, withRuntime } from './test/with-runtime.ts';
 

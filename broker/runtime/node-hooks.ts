@@ -1,6 +1,6 @@
 import type { CredentialExpiry } from '../../proto/shared/diagnosis/cluster/node-problems.ts';
-import type { Symptoms } from '../../proto/shared/diagnosis/groups/group-health.ts';
-import type { ClientsQuery, NewMqttConnection, PeerCall } from './membership/peer-network.ts';
+import type { Symptoms } from '../../proto/shared/diagnosis/groups/health-facts.ts';
+import type { ClientsQuery, NewMqttConnection, PeerCall } from './membership/peer-network-types.ts';
 import type { QueueRunner } from './partition/partition-runner.ts';
 
 /**

@@ -35,7 +35,7 @@ import type { CatalogState } from '../core/catalog/catalog-state.ts';
 import type { DataPartitionState } from '../core/groups/data-partition-state.ts';
 import { ByteTally, MemoryBudget } from '../core/memory/memory-budget.ts';
 import type { PartitionLeader } from '../core/partition/partition-leader.ts';
-import { BlockingMemoryBudget } from './blocking-budget.ts';
+import { BlockingMemoryBudget } from './blocking-memory-budget.ts';
 import { ExhaustedMemoryBudgets } from './exhausted-memory-budgets.ts';
 import { type After, systemAfter } from './time/clock.ts';
 

@@ -1,4 +1,7 @@
-import { type BrokerIdentity, standaloneTimeline } from '../../proto/http/broker-identity.ts';
+import {
+  type BrokerIdentity,
+  standaloneTimeline,
+} from '../../proto/http/broker-identity-header.ts';
 import { isLowOnSpace } from '../../proto/limits.ts';
 import {
   type StorageAdapter,
@@ -18,7 +21,7 @@ import { LeaseRevoker } from './catalog/lease-revoker.ts';
 import { SealedQueueReopener } from './catalog/sealed-queue-reopener.ts';
 import { UnusedTopicCleaner } from './catalog/unused-topic-cleaner.ts';
 import { ChangeWatchers } from './change-watchers.ts';
-import { DeadLetterBurstMonitor } from './events/activity-monitor.ts';
+import { DeadLetterBurstMonitor } from './events/dead-letter-burst-monitor.ts';
 import { EventDetector, type LocalNodeState } from './events/event-detector.ts';
 import { EventLog } from './events/event-log.ts';
 import { FeedHub } from './feed/feed-hub.ts';
@@ -37,7 +40,7 @@ import { NodeMemory } from './node-memory.ts';
 import { HostedPartitions } from './partition/hosted-partitions.ts';
 import { cancelHandOversOf, saveLeases, stepDownEverywhere } from './partition/leader-handover.ts';
 import type { CatalogRunner, QueueRunner } from './partition/partition-runner.ts';
-import type { PartitionQuery, QueryResultOf } from './queries/partition-query.ts';
+import type { PartitionQuery, QueryResultOf } from './queries/partition-query-types.ts';
 import { querySourceOf } from './queries/query-source.ts';
 import { runQuery } from './queries/run-query.ts';
 import { RecordsDistrusted } from './recovery/cluster-admission.ts';
@@ -47,10 +50,10 @@ import { findLargestDiskUsage } from './stats/largest-disk-usage.ts';
 import { partitionStats, refusingSends } from './stats/node-stats.ts';
 import { DiskSpaceMonitor } from './store/disk-space-monitor.ts';
 import { EarlyTrimReporter } from './store/early-trim-reporter.ts';
-import { ignoreFullDisk, Journal } from './store/journal.ts';
+import { ignoreFullDisk, Journal } from './store/group-commit-journal.ts';
 import { Maintenance, type MaintenanceSettings } from './store/maintenance.ts';
 import type { SnapshotChunk } from './store/snapshot.ts';
-import { ignoreUnavailable, isLossOfStore, ReplicaTrouble } from './store/store-loss.ts';
+import { ignoreUnavailable, isLossOfStore, ReplicaTrouble } from './store/classify-store-errors.ts';
 import { SyncLatencyMeter } from './store/sync-latency-meter.ts';
 import { type After, afterOn } from './time/clock.ts';
 import { restMs, Ticker } from './time/ticker.ts';

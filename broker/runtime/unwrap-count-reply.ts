@@ -1,5 +1,5 @@
 import { BrokerError } from '../core/broker-error.ts';
-import type { ReplyValue } from '../core/partition/partition-input.ts';
+import type { ReplyValue } from '../core/partition/input-and-effect-types.ts';
 
 /**
  * Returns the number in a partition's reply: an item count, or an offset. Throws a refusal as a

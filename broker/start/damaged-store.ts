@@ -4,7 +4,7 @@ import type { CoordinatorView } from '../core/cluster/recovery/store-admission.t
 import { isMember } from '../core/cluster/replica/partition-record.ts';
 import { storeRecordOf } from '../runtime/store/store-guard.ts';
 import type { Clock } from '../runtime/time/clock.ts';
-import type { ClusterSettings } from './cluster-settings.ts';
+import type { ClusterSettings } from './cluster-settings-types.ts';
 
 interface DamagedNode {
   readonly node: string;

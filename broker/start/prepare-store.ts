@@ -3,7 +3,7 @@ import type { StorageAdapter } from '../../storage-adapters/storage-adapter.ts';
 import { readStorageId } from '../admin/open-stopped-store.ts';
 import { outageText } from '../runtime/store/disk-space-monitor.ts';
 import { StoreGuard } from '../runtime/store/store-guard.ts';
-import type { ClusterSettings } from './cluster-settings.ts';
+import type { ClusterSettings } from './cluster-settings-types.ts';
 import type { StartupStatusServer } from './startup-status-server.ts';
 import { type StartDependencies, standBy } from './wait-as-standby.ts';
 

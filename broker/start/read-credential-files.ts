@@ -5,7 +5,7 @@ import { isPemText } from '../../proto/shared/text/pem-text.ts';
 import { exactFileTextOf, fileTextOf, notTextMessage } from '../../proto/shared/text/text-file.ts';
 import { fitsPasswordLimits } from '../auth/password-hasher.ts';
 import type { PeerTls } from '../peers/peer-credentials.ts';
-import type { ClusterSettings } from './cluster-settings.ts';
+import type { ClusterSettings } from './cluster-settings-types.ts';
 
 interface FileSettings {
   readonly adminPassword?: string | undefined;

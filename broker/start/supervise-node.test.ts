@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Router } from '../router/router.ts';
+import type { Router } from '../router/router-interface.ts';
 import { settled } from '../runtime/test/runner-rig.ts';
 import { type RunningNode, superviseNode } from './supervise-node.ts';
 

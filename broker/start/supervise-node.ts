@@ -1,4 +1,4 @@
-import type { Router } from '../router/router.ts';
+import type { Router } from '../router/router-interface.ts';
 
 export interface RunningNode {
   /** The URLs that the node listens on, with the actual ports. */

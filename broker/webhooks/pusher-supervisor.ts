@@ -1,7 +1,7 @@
 import type { Logger } from 'pino';
 import type { GroupRecord } from '../core/catalog/catalog-record.ts';
 import { type PartitionPort, PartitionPorts } from '../router/partition-ports.ts';
-import type { Router } from '../router/router.ts';
+import type { Router } from '../router/router-interface.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
 import type { Clock } from '../runtime/time/clock.ts';
 import type { AddressGuard } from '../webhook-security/address-guard.ts';

@@ -1,7 +1,7 @@
 import { setMaxListeners } from 'node:events';
 import type { Logger } from 'pino';
 import { limits } from '../../proto/limits.ts';
-import type { Symptoms, WebhookStop } from '../../proto/shared/diagnosis/groups/group-health.ts';
+import type { Symptoms, WebhookStop } from '../../proto/shared/diagnosis/groups/health-facts.ts';
 import { sumOf } from '../../proto/shared/sum.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { Actor } from '../core/catalog/access/authorize.ts';
@@ -9,7 +9,7 @@ import { storedActor } from '../core/catalog/access/resource-access.ts';
 import { webhookStopReason } from '../core/catalog/access/webhook-permissions.ts';
 import type { GroupRecord } from '../core/catalog/catalog-record.ts';
 import { concurrencyOf } from '../core/groups/group-options.ts';
-import { GroupConsumer } from '../router/groups/group-consumer.ts';
+import { GroupConsumer } from '../router/groups/in-broker-consumer.ts';
 import type { GroupCalls } from '../router/groups/group-types.ts';
 import type { Delivery, ReceiveRequest } from '../router/messages/message-types.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';

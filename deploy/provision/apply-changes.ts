@@ -5,14 +5,14 @@
 // together, and those that serve restart one at a time. The markers are on the servers, so the next
 // run finishes an interrupted one.
 import { safeLines } from '../../tui/text/safe-text.ts';
-import { chasquiArchive, ownVersion, zooKeeperArchive } from './archives.ts';
-import { lastBackupText } from './backups/last-backup.ts';
+import { chasquiArchive, ownVersion, zooKeeperArchive } from './find-install-archives.ts';
+import { lastBackupText } from './backups/last-backup-record.ts';
 import {
   type ClusterCredentials,
   hasExpiredCertificate,
   needsNoNewTrust,
   servesClients,
-} from './certificate-trust.ts';
+} from './check-certificate-trust.ts';
 import { checkServersAndData } from './check-servers.ts';
 import { prepareCredentials } from './credentials.ts';
 import { ProvisionError } from './errors.ts';
@@ -29,7 +29,7 @@ import {
   installNodeFiles,
   installServer,
   type ServerPlan,
-} from './install.ts';
+} from './install-on-server.ts';
 import {
   awaitListening,
   awaitReady,

@@ -8,7 +8,7 @@ import {
   checkCertificates,
   type NodeCertificate,
   replaceCaAdvice,
-} from './certificate-trust.ts';
+} from './check-certificate-trust.ts';
 import { PreflightError } from './errors.ts';
 import type { Server } from './inspect-server.ts';
 import { readBytes, sha256 } from './read-local-files.ts';

@@ -1,7 +1,7 @@
 import { dirname } from 'node:path';
 import { PreflightError } from './errors.ts';
 import { inspect, type Server, sshCheckCommand, type UnreachableServer } from './inspect-server.ts';
-import { recordStopped } from './interruption.ts';
+import { recordStopped } from './report-stopped-services.ts';
 import { readServerList } from './server-list.ts';
 import { namesOf } from './terminal.ts';
 

@@ -1,7 +1,7 @@
 // Stops and restarts services, and waits until the nodes are healthy.
 import { ProvisionError } from './errors.ts';
 import type { Server } from './inspect-server.ts';
-import { recordStarted, recordStopped } from './interruption.ts';
+import { recordStarted, recordStopped } from './report-stopped-services.ts';
 import { RemoteCommandError } from './remote-shell.ts';
 import { printForServer } from './terminal.ts';
 

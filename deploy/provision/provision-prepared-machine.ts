@@ -10,7 +10,7 @@ import {
   settingsForNode,
   withHeldLevel,
 } from './settings-file.ts';
-import { sshOptionsFor } from './ssh-options.ts';
+import { sshOptionsFor } from './ssh-connection-sharing.ts';
 import { printForServer } from './terminal.ts';
 
 /** Copies a node's files, and starts its service. A running node reads them when it restarts. */

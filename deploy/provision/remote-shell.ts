@@ -6,7 +6,7 @@ import { text } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { PreflightError, ProvisionError } from './errors.ts';
 import { deployPath, readText } from './read-local-files.ts';
-import { sshOptionsFor } from './ssh-options.ts';
+import { sshOptionsFor } from './ssh-connection-sharing.ts';
 
 const stepFiles = [
   'server.sh',

@@ -1,6 +1,6 @@
 // The files that each server should have, as they follow from the laptop's files.
 
-import type { ClusterCredentials } from './certificate-trust.ts';
+import type { ClusterCredentials } from './check-certificate-trust.ts';
 import { PreflightError } from './errors.ts';
 import { isSingle, type ServerCluster, zooKeeperIdOf, zooKeepersOf } from './inspect-cluster.ts';
 import { passwordPlaceholder, type Server } from './inspect-server.ts';

@@ -5,14 +5,19 @@
 // release, with the unit, and its old settings. A rollback puts them back, and `finalize` deletes
 // them before it ends the hold. Each command continues where an interrupted run has stopped.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ownArchive, ownVersion } from './archives.ts';
-import { hasExpiredCertificate, servesClients } from './certificate-trust.ts';
+import { ownArchive, ownVersion } from './find-install-archives.ts';
+import { hasExpiredCertificate, servesClients } from './check-certificate-trust.ts';
 import { checkServersAndData } from './check-servers.ts';
 import { PreflightError, ProvisionError } from './errors.ts';
 import { requireInstalled, type ServerCluster } from './inspect-cluster.ts';
 import type { Server } from './inspect-server.ts';
-import { checkSettings, haveSettingsChanged, putSettings, replaceSettings } from './install.ts';
-import { recordStarted } from './interruption.ts';
+import {
+  checkSettings,
+  haveSettingsChanged,
+  putSettings,
+  replaceSettings,
+} from './install-on-server.ts';
+import { recordStarted } from './report-stopped-services.ts';
 import {
   awaitListening,
   awaitReady,
@@ -30,7 +35,7 @@ import {
   stagedDirectory,
   stageRelease,
   unpackCommand,
-} from './releases.ts';
+} from './stage-release.ts';
 import { base64 } from './remote-shell.ts';
 import { heldLevelOf } from './server-files.ts';
 import {

@@ -7,7 +7,7 @@ import {
   runProgram,
   toJson,
   writeFile,
-} from './release-files.ts';
+} from './packaging-steps.ts';
 
 /** The package's entry points, each with its name in the repository's own `exports`. */
 const entryNames = { '.': './client', './browser': './browser' };

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { manifest, runProgram, writeFile } from './release-files.ts';
+import { manifest, runProgram, writeFile } from './packaging-steps.ts';
 
 const settingsFile = '/etc/chasqui/chasqui.env';
 const readTemplate = (name: string) => readFileSync(`deploy/release/debian/${name}`, 'utf8');

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, realpathSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { writeFile } from './release-files.ts';
+import { writeFile } from './packaging-steps.ts';
 
 /** The Debian packages with the libraries that Node needs besides the C library. */
 const packageNames = ['libatomic1', 'libgcc-s1', 'libstdc++6'];

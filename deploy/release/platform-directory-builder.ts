@@ -2,8 +2,8 @@ import { cpSync, globSync, statSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
 import { copyGccLibraries } from './gcc-libraries.ts';
-import { linksOf } from './markdown-links.ts';
-import { manifest, readCompiled, runProgram, toJson, writeFile } from './release-files.ts';
+import { linksOf } from './list-markdown-links.ts';
+import { manifest, readCompiled, runProgram, toJson, writeFile } from './packaging-steps.ts';
 
 export const platforms = ['linux-x64', 'linux-arm64', 'darwin-x64', 'darwin-arm64'] as const;
 type Platform = (typeof platforms)[number];

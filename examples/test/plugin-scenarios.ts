@@ -8,7 +8,7 @@ import * as assert from 'uvu/assert';
 import { startNode } from '../../broker/main.ts';
 import { withTemporaryDirectory } from '../../broker/test/rig/temporary-directory.ts';
 import { testNodeSettings, withNode } from '../../broker/test/rig/with-node.ts';
-import { registerStoreTests } from '../../storage-adapters/conformance/conformance.ts';
+import { registerStoreTests } from '../../storage-adapters/conformance/register-with-uvu.ts';
 import type { StorageAdapter } from '../../storage-adapters/storage-adapter.ts';
 import { connect } from '../../tui/client/client.ts';
 

@@ -12,7 +12,7 @@ import {
   type FrameSender,
   opcodes,
   WebSocketReader,
-} from './call-socket.ts';
+} from './websocket-framing.ts';
 
 /** Reads bytes in chunks of `step`, through one buffer that is overwritten after each chunk. */
 function readAll(sender: FrameSender, bytes: Buffer, step = bytes.length, bytesMax = 100_000) {

@@ -15,7 +15,13 @@
  * a `Problem`.
  */
 
-import { allocateFrame, FrameError, type FrameSender, maskFrame, opcodes } from './call-socket.ts';
+import {
+  allocateFrame,
+  FrameError,
+  type FrameSender,
+  maskFrame,
+  opcodes,
+} from './websocket-framing.ts';
 
 export const frameKinds = {
   /** `POST /v1/messages` with a packed batch. The response's `results` have runs. */

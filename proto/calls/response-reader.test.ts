@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { FrameError } from './call-socket.ts';
+import { FrameError } from './websocket-framing.ts';
 import { CallResponseReader } from './response-reader.ts';
 
 /** Passes `body` in parts of `partBytes`, through a buffer that is overwritten after each. */

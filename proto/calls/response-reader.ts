@@ -1,5 +1,5 @@
 import type { Delivery } from '../http/messages.ts';
-import { FrameError } from './call-socket.ts';
+import { FrameError } from './websocket-framing.ts';
 
 /** A delivery whose payload is the stored bytes, whatever its content type. */
 export type RawDelivery = Omit<Delivery, 'payload' | 'payloadBase64' | 'payloadText'> & {

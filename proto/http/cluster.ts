@@ -1,6 +1,6 @@
 import { type Static, Type } from 'typebox';
 import { limits } from '../limits.ts';
-import { replicationFactorMax } from '../shared/replication-factor.ts';
+import { replicationFactorMax } from '../shared/replication-factor-rules.ts';
 import { nodeNamePattern } from '../shared/text/pattern-descriptions.ts';
 import {
   Counter,

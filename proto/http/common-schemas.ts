@@ -12,7 +12,7 @@ import {
 import { limits } from '../limits.ts';
 import { type OptionSpec, type OptionTable, optionHelp } from '../option-spec.ts';
 import { type AlwaysSet, deliveryOptions, mapOptions, type OptionValue } from '../options.ts';
-import { listSearchHelp, trafficSecondsMax } from '../shared/text/search/list-search.ts';
+import { listSearchHelp, trafficSecondsMax } from '../shared/text/search/list-sort-and-filter.ts';
 
 /** An object schema that refuses unknown fields. Every body, query and response uses it. */
 export const exactObject = <P extends TProperties>(

@@ -1,5 +1,5 @@
 import { type Static, Type } from 'typebox';
-import { holdScopes, notHeldReasons } from '../holds.ts';
+import { holdScopes, notHeldReasons } from '../nack-hold-types.ts';
 import { limits } from '../limits.ts';
 import { messageOptions, queueMessageOptions, topicMessageOptions } from '../options.ts';
 import {

@@ -2,7 +2,7 @@ import { type Static, Type } from 'typebox';
 import { limits } from '../limits.ts';
 import { groupOptions } from '../options.ts';
 import { causes } from '../shared/diagnosis/groups/verdict.ts';
-import { groupSorts } from '../shared/text/search/list-search.ts';
+import { groupSorts } from '../shared/text/search/list-sort-and-filter.ts';
 import { Severity } from './broker-causes.ts';
 import {
   Counter,

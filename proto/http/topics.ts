@@ -1,7 +1,7 @@
 import { type Static, Type } from 'typebox';
 import { limits } from '../limits.ts';
 import { changeableTopicOptions, newTopicOptions, topicOptions } from '../options.ts';
-import { topicSorts } from '../shared/text/search/list-search.ts';
+import { topicSorts } from '../shared/text/search/list-sort-and-filter.ts';
 import {
   Counter,
   component,

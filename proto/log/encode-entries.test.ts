@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { encodeEntries } from './encode-entries.ts';
-import { Entry } from './log-messages.ts';
+import { Entry } from './protobuf-types.ts';
 
 test('a kept entry pins no unrelated memory', () => {
   const kept: Uint8Array[] = [];

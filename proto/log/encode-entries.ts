@@ -1,6 +1,6 @@
 import protobuf from 'protobufjs/minimal.js';
 import { encodeFields, protobufField } from './encode-nested.ts';
-import { Entry, type IEntry, Message } from './log-messages.ts';
+import { Entry, type IEntry, Message } from './protobuf-types.ts';
 
 // The numbers of the field `message` of an entry, and of the field `payload` of a message.
 const messageField = 3;

@@ -4,7 +4,7 @@ import type { OptionTable } from '../option-spec.ts';
 import { groupOptions } from '../options.ts';
 import { wrappedHashPrefix } from '../shared/text/mosquitto-hash.ts';
 import { levelNeededBy } from './feature-level.ts';
-import type { IEntry } from './log-messages.ts';
+import type { IEntry } from './protobuf-types.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 /** A feature level, and fields that came with it. */

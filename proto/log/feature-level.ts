@@ -3,8 +3,8 @@ import type { OptionTable } from '../option-spec.ts';
 import { groupOptions, topicOptions } from '../options.ts';
 import { wrappedHashPrefix } from '../shared/text/mosquitto-hash.ts';
 import { hasFreePeriod } from '../shared/text/parse-rate.ts';
-import { everyUser, isAddressPattern } from '../shared/text/topics/address-pattern.ts';
-import type { IEntry } from './log-messages.ts';
+import { everyUser, isAddressPattern } from '../shared/text/topics/grant-address-pattern.ts';
+import type { IEntry } from './protobuf-types.ts';
 
 /**
  * The highest feature level that this release understands. A level is a set of entry kinds and

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Entry } from './log-messages.ts';
+import { Entry } from './protobuf-types.ts';
 
 test('a 64-bit field is decoded to a plain number', () => {
   for (const timestamp of [300, 2 ** 32, Number.MAX_SAFE_INTEGER]) {

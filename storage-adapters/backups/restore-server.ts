@@ -20,7 +20,7 @@ import { migrationsTable, requireReplaceable } from '../migrate-store.ts';
 import type { Query, Step } from '../queries/query.ts';
 import { type StorageAdapter, StorageError } from '../storage-adapter.ts';
 import { measureServer, type ServerSpace, withSession } from './back-up-server.ts';
-import { readBackup } from './backup-rows.ts';
+import { readBackup } from './read-backup-rows.ts';
 import { mebibytesText } from './backup-space-guard.ts';
 import { BackupTableWriter } from './backup-table-writer.ts';
 import { MysqlTableReplacement } from './mysql-table-replacement.ts';

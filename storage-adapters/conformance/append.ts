@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { crc32 } from 'node:zlib';
 import { plainRows, sampleBatch, sampleBytes, sampleRows, unlimited } from './sample-rows.ts';
-import { assertCode, type Suite } from './suite.ts';
+import { assertCode, type Suite } from './suite-harness.ts';
 
 export function registerAppend(suite: Suite): void {
   registerContents(suite);

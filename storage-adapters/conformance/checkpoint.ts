@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { StorageAdapter } from '../storage-adapter.ts';
 import { sampleBatch, sampleBlock } from './sample-rows.ts';
-import { assertCode, type Suite } from './suite.ts';
+import { assertCode, type Suite } from './suite-harness.ts';
 
 const bytes = (text: string) => new Uint8Array(Buffer.from(text));
 const part = (group: number, text?: string) => ({

@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import { MemoryStorageAdapter } from '../memory-storage-adapter.ts';
 import type { StorageAdapter, StorageIdentity } from '../storage-adapter.ts';
 import { contentsOf, StepGenerator, type StepSeed, seeds } from './random-steps.ts';
-import { OpenStore, type RegisterTest, type StoreKind } from './suite.ts';
+import { OpenStore, type RegisterTest, type StoreKind } from './suite-harness.ts';
 
 const partitionsOfRun = 3;
 const writeKinds = ['append', 'truncate', 'checkpoint', 'prune', 'install', 'remove'];

@@ -8,7 +8,7 @@ import {
   sampleRows,
   unlimited,
 } from './sample-rows.ts';
-import { assertCode, type OpenStore, type Suite } from './suite.ts';
+import { assertCode, type OpenStore, type Suite } from './suite-harness.ts';
 
 const partition = 6;
 

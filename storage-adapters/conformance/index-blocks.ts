@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { IndexBlock, StorageAdapter } from '../storage-adapter.ts';
 import { plainBlocks, sampleBatch, sampleBlock } from './sample-rows.ts';
-import { assertCode, type Suite } from './suite.ts';
+import { assertCode, type Suite } from './suite-harness.ts';
 
 async function save(
   adapter: StorageAdapter,

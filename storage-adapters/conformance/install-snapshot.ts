@@ -17,7 +17,7 @@ import {
   sampleRows,
   unlimited,
 } from './sample-rows.ts';
-import { assertCode, type Suite } from './suite.ts';
+import { assertCode, type Suite } from './suite-harness.ts';
 
 interface Snapshot {
   readonly rows: readonly LogRow[];

@@ -9,7 +9,7 @@ import {
   sampleRows,
   unlimited,
 } from './sample-rows.ts';
-import { assertCode, type Suite } from './suite.ts';
+import { assertCode, type Suite } from './suite-harness.ts';
 
 /** One call of each operation, with well-formed arguments for an empty partition 1. */
 const operations: Readonly<Record<string, (adapter: StorageAdapter) => Promise<unknown>>> = {

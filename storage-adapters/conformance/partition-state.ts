@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { emptySlice, sampleBatch } from './sample-rows.ts';
-import { assertCode, type Suite } from './suite.ts';
+import { assertCode, type Suite } from './suite-harness.ts';
 
 export function registerState(suite: Suite): void {
   suite.testStore('state: readState agrees with the next open', async (store) => {

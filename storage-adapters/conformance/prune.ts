@@ -9,7 +9,7 @@ import {
   sampleRows,
   unlimited,
 } from './sample-rows.ts';
-import { assertCode, type Suite } from './suite.ts';
+import { assertCode, type Suite } from './suite-harness.ts';
 
 const upTo = (count: number) => Array.from({ length: count }, (_, i) => i);
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { crc32 } from 'node:zlib';
 import type { LogRow, StorageAdapter } from '../storage-adapter.ts';
 import { sampleBatch, unlimited } from './sample-rows.ts';
-import { assertCode, type Suite } from './suite.ts';
+import { assertCode, type Suite } from './suite-harness.ts';
 
 const offsetsOf = (rows: readonly LogRow[]) => rows.map(({ offset }) => offset);
 

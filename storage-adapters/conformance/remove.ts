@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { StorageAdapter } from '../storage-adapter.ts';
 import { fillPartition, sampleBatch, sampleRows, unlimited } from './sample-rows.ts';
-import type { Suite } from './suite.ts';
+import type { Suite } from './suite-harness.ts';
 
 async function assertEmpty(
   adapter: StorageAdapter,

@@ -10,10 +10,10 @@ import { registerState, registerStats } from './partition-state.ts';
 import { registerPrune } from './prune.ts';
 import { registerRead } from './read.ts';
 import { registerRemove } from './remove.ts';
-import { type StoreKind, Suite, type TestRunner } from './suite.ts';
+import { type StoreKind, Suite, type TestRunner } from './suite-harness.ts';
 import { registerTruncate } from './truncate.ts';
 
-export type { StoreData, StoreKind, TestRunner } from './suite.ts';
+export type { StoreData, StoreKind, TestRunner } from './suite-harness.ts';
 
 /**
  * Registers the tests that every store must pass. They run with `node --test`, unless you pass

@@ -8,7 +8,7 @@ import {
   sampleRows,
   unlimited,
 } from './sample-rows.ts';
-import { assertCode, type Suite } from './suite.ts';
+import { assertCode, type Suite } from './suite-harness.ts';
 
 export function registerTruncate(suite: Suite): void {
   registerEntries(suite);

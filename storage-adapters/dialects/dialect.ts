@@ -1,4 +1,4 @@
-import type { WriteOperation } from '../queries/log-writer.ts';
+import type { WriteOperation } from '../queries/store-writer.ts';
 import type { ReadOperation, ReadResult } from '../queries/read-operation.ts';
 import type { StorageAdapter, StorageIdentity, StorageStats } from '../storage-adapter.ts';
 

@@ -1,4 +1,4 @@
-import { pruneBytesMax } from '../queries/log-writer.ts';
+import { pruneBytesMax } from '../queries/store-writer.ts';
 
 /** The smallest step. */
 const stepBytesMin = 128 * 1024;

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { isLowOnSpace } from '../../proto/limits.ts';
 import { refuseUnfinishedSwap } from '../backups/unfinished-restore.ts';
-import type { WriteOperation } from '../queries/log-writer.ts';
+import type { WriteOperation } from '../queries/store-writer.ts';
 import type { ReadOperation, ReadResult } from '../queries/read-operation.ts';
 import { StorageError, type StorageIdentity, type StorageStats } from '../storage-adapter.ts';
 import { type Dialect, standbyPollMs } from './dialect.ts';

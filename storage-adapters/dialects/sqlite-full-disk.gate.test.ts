@@ -16,9 +16,9 @@ import {
   sampleRows,
   unlimited,
 } from '../conformance/sample-rows.ts';
-import { assertCode, OpenStore } from '../conformance/suite.ts';
+import { assertCode, OpenStore } from '../conformance/suite-harness.ts';
 import { openStorage } from '../open-storage.ts';
-import type { WriteOperation } from '../queries/log-writer.ts';
+import type { WriteOperation } from '../queries/store-writer.ts';
 import { walBytesOf } from './sqlite-connection.ts';
 import { SqliteThread, type WriterThread } from './sqlite-thread.ts';
 

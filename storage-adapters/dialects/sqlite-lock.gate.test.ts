@@ -3,7 +3,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { withTemporaryDirectory } from '../../broker/test/rig/temporary-directory.ts';
 import { sampleBatch, unlimited } from '../conformance/sample-rows.ts';
-import { assertCode } from '../conformance/suite.ts';
+import { assertCode } from '../conformance/suite-harness.ts';
 import { openStorage } from '../open-storage.ts';
 import type { StorageAdapter, StorageIdentity } from '../storage-adapter.ts';
 import { ChildProgram } from '../test/child-program.ts';

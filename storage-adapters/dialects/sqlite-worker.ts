@@ -4,7 +4,7 @@ import { randomUUID } from 'node:crypto';
 import { parentPort, workerData } from 'node:worker_threads';
 import Sqlite, { type Database } from 'better-sqlite3';
 import { isUpToDate } from '../migrate-store.ts';
-import { pruneBytesMax, StoreWriter, type WriteOperation } from '../queries/log-writer.ts';
+import { pruneBytesMax, StoreWriter, type WriteOperation } from '../queries/store-writer.ts';
 import { beginBoot } from '../queries/node-row.ts';
 import { readPartitions } from '../queries/partition-rows.ts';
 import { performRead, type ReadOperation } from '../queries/read-operation.ts';

@@ -11,7 +11,7 @@ import { runQueriesTogether } from './batched-selects.ts';
 import { loadCheckpoint, readBlocks } from './checkpoint-rows.ts';
 import { readPartitionOffsets, readState } from './partition-rows.ts';
 import { type Query, selectFirst } from './query.ts';
-import { HeadsPrefetcher, visitSegments, type WantedEntries } from './segment-batches.ts';
+import { HeadsPrefetcher, visitSegments, type WantedEntries } from './batched-segment-reads.ts';
 
 /** Maps each kind of store read to the function that generates its SQL statements. */
 const reads = {

@@ -4,7 +4,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { sql } from '../generated/sql.ts';
 import { padInList } from '../queries/query.ts';
-import { sqlModule } from './sql-module.ts';
+import { sqlModule } from './generate-sql-module.ts';
 import { statements } from './statements.ts';
 
 test('the stores run what the builder builds', () => {

@@ -3,7 +3,7 @@
 // threads 20 MB and slow down its start.
 import knex, { type Knex } from 'knex';
 import { inListLength } from '../queries/query.ts';
-import { parameter, parameterList } from './parameters.ts';
+import { parameter, parameterList } from './knex-named-parameters.ts';
 
 /**
  * The builder. It writes standard SQL, which all three databases accept: MySQL's sessions set

@@ -5,7 +5,7 @@ import { withTemporaryDirectory } from '../../broker/test/rig/temporary-director
 import { registerUser, userToken } from '../../broker/test/rig/test-users.ts';
 import { testNodeSettings } from '../../broker/test/rig/with-node.ts';
 import { connect } from '../../tui/client/client.ts';
-import type { RegisterTest } from '../conformance/suite.ts';
+import type { RegisterTest } from '../conformance/suite-harness.ts';
 import { openStorage } from '../open-storage.ts';
 import type { AppendBatch, StorageAdapter } from '../storage-adapter.ts';
 import type { TestServer } from './server-stores.ts';

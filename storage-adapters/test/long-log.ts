@@ -1,13 +1,13 @@
 import { randomUUID } from 'node:crypto';
 import * as assert from 'uvu/assert';
 import { emptySlice, sampleBatch, sampleBlock } from '../conformance/sample-rows.ts';
-import type { RegisterTest } from '../conformance/suite.ts';
+import type { RegisterTest } from '../conformance/suite-harness.ts';
 import { discardPlansSql } from '../dialects/postgres/postgres-connection.ts';
 import type { DatabaseServer, ServerConnection } from '../dialects/server/database-server.ts';
 import { runTransaction } from '../dialects/server/run-transaction.ts';
 import { type DatabaseAddress, parseDatabaseAddress } from '../dialects/server/server-address.ts';
 import { packBatches } from '../log-segment.ts';
-import { StoreWriter, type WriteOperation } from '../queries/log-writer.ts';
+import { StoreWriter, type WriteOperation } from '../queries/store-writer.ts';
 import { beginBoot } from '../queries/node-row.ts';
 import { readPartitions } from '../queries/partition-rows.ts';
 import {

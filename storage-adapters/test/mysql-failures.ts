@@ -2,7 +2,7 @@ import * as assert from 'uvu/assert';
 import { withProxy } from '../../broker/test/rig/network/with-proxy.ts';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { sampleBatch, unlimited } from '../conformance/sample-rows.ts';
-import type { RegisterTest } from '../conformance/suite.ts';
+import type { RegisterTest } from '../conformance/suite-harness.ts';
 import { allTables } from '../dialects/server/server-schema.ts';
 import { registerServerFailures } from './server-failures.ts';
 import type { mysqlServer, TestServer } from './server-stores.ts';

@@ -3,10 +3,10 @@ import * as assert from 'uvu/assert';
 import { type FaultProxy, withProxy } from '../../broker/test/rig/network/with-proxy.ts';
 import { withInjectedErrors } from '../../broker/test/rig/with-injected-errors.ts';
 import { encodeEntries } from '../../proto/log/encode-entries.ts';
-import type { IEntry } from '../../proto/log/log-messages.ts';
+import type { IEntry } from '../../proto/log/protobuf-types.ts';
 import { catalogPartition } from '../../proto/log/partition-hash.ts';
 import { sampleBatch, sampleBytes, unlimited } from '../conformance/sample-rows.ts';
-import type { RegisterTest } from '../conformance/suite.ts';
+import type { RegisterTest } from '../conformance/suite-harness.ts';
 import type { AppendBatch, StorageAdapter } from '../storage-adapter.ts';
 import {
   appendToTwo,

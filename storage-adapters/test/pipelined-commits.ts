@@ -2,7 +2,7 @@ import { inspect } from 'node:util';
 import * as assert from 'uvu/assert';
 import { withRoundTrips } from '../../broker/test/rig/network/round-trips.ts';
 import { sampleBatch, sampleBytes, sampleRows, unlimited } from '../conformance/sample-rows.ts';
-import type { RegisterTest } from '../conformance/suite.ts';
+import type { RegisterTest } from '../conformance/suite-harness.ts';
 import { OpenedByAnother } from '../queries/node-row.ts';
 import type { AppendBatch, StorageAdapter } from '../storage-adapter.ts';
 import type { TestServer } from './server-stores.ts';

@@ -1,7 +1,7 @@
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { unlimited } from '../conformance/sample-rows.ts';
-import type { RegisterTest } from '../conformance/suite.ts';
+import type { RegisterTest } from '../conformance/suite-harness.ts';
 import type { StorageAdapter } from '../storage-adapter.ts';
 import { appendToTwo, countIn, weakDurability } from './pipelined-commits.ts';
 import type { TestServer } from './server-stores.ts';

@@ -5,7 +5,7 @@ import {
 } from '../../broker/test/rig/databases/with-single-statements.ts';
 import { withProxy } from '../../broker/test/rig/network/with-proxy.ts';
 import { sampleRows, unlimited } from '../conformance/sample-rows.ts';
-import { assertCode, type RegisterTest } from '../conformance/suite.ts';
+import { assertCode, type RegisterTest } from '../conformance/suite-harness.ts';
 import type { StorageAdapter } from '../storage-adapter.ts';
 import { appendToTwo, weakDurability } from './pipelined-commits.ts';
 import type { TestServer } from './server-stores.ts';

@@ -3,7 +3,7 @@ import { withProxy } from '../../broker/test/rig/network/with-proxy.ts';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { catalogPartition } from '../../proto/log/partition-hash.ts';
 import { plainRows, sampleBatch, sampleRows, unlimited } from '../conformance/sample-rows.ts';
-import { assertCode, type RegisterTest } from '../conformance/suite.ts';
+import { assertCode, type RegisterTest } from '../conformance/suite-harness.ts';
 import { openStorage } from '../open-storage.ts';
 import type { StorageAdapter } from '../storage-adapter.ts';
 import { registerContention } from './server-contention.ts';

@@ -2,7 +2,7 @@ import * as assert from 'uvu/assert';
 import { withProxy } from '../../broker/test/rig/network/with-proxy.ts';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { sampleBatch } from '../conformance/sample-rows.ts';
-import { assertCode, type RegisterTest } from '../conformance/suite.ts';
+import { assertCode, type RegisterTest } from '../conformance/suite-harness.ts';
 import { openStorage } from '../open-storage.ts';
 import type { StorageAdapter, StorageError } from '../storage-adapter.ts';
 import { countIn } from './pipelined-commits.ts';

@@ -21,7 +21,7 @@ import {
   testUnless,
 } from '../../broker/test/rig/test-unless.ts';
 import { tablesOfStore } from '../../migrations/migrations.ts';
-import type { StoreData, StoreKind } from '../conformance/suite.ts';
+import type { StoreData, StoreKind } from '../conformance/suite-harness.ts';
 import { openStorage } from '../open-storage.ts';
 
 interface TestSession {

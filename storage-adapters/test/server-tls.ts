@@ -5,7 +5,7 @@ import { type CertificateFiles, makeDevCertificates } from '../../broker/admin/d
 import { serverUser } from '../../broker/test/rig/databases/database-process.ts';
 import { withTemporaryDirectory } from '../../broker/test/rig/temporary-directory.ts';
 import { sampleBatch, unlimited } from '../conformance/sample-rows.ts';
-import type { RegisterTest } from '../conformance/suite.ts';
+import type { RegisterTest } from '../conformance/suite-harness.ts';
 import type { TestServer } from './server-stores.ts';
 import { emptyDatabase, openErrorOf, withStore } from './with-store.ts';
 

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { withTemporaryDirectory } from '../../broker/test/rig/temporary-directory.ts';
-import type { StoreKind } from '../conformance/suite.ts';
+import type { StoreKind } from '../conformance/suite-harness.ts';
 import { openStorage } from '../open-storage.ts';
 
 /** Flips a bit directly in the file. SQLite has no checksums and does not notice. */

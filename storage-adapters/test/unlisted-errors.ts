@@ -9,7 +9,7 @@ import {
   withInjectedErrors,
 } from '../../broker/test/rig/with-injected-errors.ts';
 import { sampleRows, unlimited } from '../conformance/sample-rows.ts';
-import type { RegisterTest } from '../conformance/suite.ts';
+import type { RegisterTest } from '../conformance/suite-harness.ts';
 import type { StorageAdapter } from '../storage-adapter.ts';
 import { appendToTwo, countIn, failureOf, weakDurability } from './pipelined-commits.ts';
 import type { TestServer } from './server-stores.ts';

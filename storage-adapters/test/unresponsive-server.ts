@@ -2,7 +2,7 @@ import * as assert from 'uvu/assert';
 import { withProxy } from '../../broker/test/rig/network/with-proxy.ts';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { sampleBatch, unlimited } from '../conformance/sample-rows.ts';
-import type { RegisterTest } from '../conformance/suite.ts';
+import type { RegisterTest } from '../conformance/suite-harness.ts';
 import type { StorageAdapter } from '../storage-adapter.ts';
 import type { TestServer } from './server-stores.ts';
 import { emptyDatabase, withProxiedStore, withStore } from './with-store.ts';

@@ -1,6 +1,6 @@
 import * as assert from 'uvu/assert';
 import { plainRows, sampleRows, unlimited } from '../conformance/sample-rows.ts';
-import { OpenStore } from '../conformance/suite.ts';
+import { OpenStore } from '../conformance/suite-harness.ts';
 import { openStorage } from '../open-storage.ts';
 import { keepsRow, partitions, rowSize, rowsPerBatch, stateOf } from './killed-store.ts';
 

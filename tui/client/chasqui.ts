@@ -9,7 +9,7 @@ import type {
 } from '../../proto/http/partition-contents.ts';
 import { clusterPaths, feedPaths, statsPaths } from '../../proto/http/paths.ts';
 import type { Stats, StatsQuery } from '../../proto/http/queues.ts';
-import type { BrokerIncidents } from '../../proto/shared/diagnosis/incidents/incidents.ts';
+import type { BrokerIncidents } from '../../proto/shared/diagnosis/incidents/incident-types.ts';
 import { Definitions } from './definitions/definitions.ts';
 import type { NodeDiscovery } from './nodes/node-discovery.ts';
 import {
@@ -24,9 +24,9 @@ import { type HandleOptions, PayloadValidator } from './receive/payload-schema.t
 import { Settlers } from './receive/settler.ts';
 import { Grants, ServiceTokens } from './resources/grants-and-tokens.ts';
 import type { ConsumerContext } from './resources/group-client.ts';
-import { Messages } from './resources/messages.ts';
+import { Messages } from './resources/low-level-message-calls.ts';
 import { MqttClients } from './resources/mqtt-clients.ts';
-import { explainMissingIncidents } from './resources/older-node-fallbacks.ts';
+import { explainMissingIncidents } from './resources/older-node-errors.ts';
 import { QueueClient, type QueueDependencies } from './resources/queue-client.ts';
 import { Queues } from './resources/queues.ts';
 import { Schedules } from './resources/schedules.ts';

@@ -44,7 +44,11 @@ export type {
   ServiceToken,
 } from '../../proto/http/grants-and-tokens.ts';
 export type { BrokerIncidentsQuery } from '../../proto/http/incidents.ts';
-export type { CancelPrefixResult, CancelResult, PrefixCount } from '../../proto/http/jobs.ts';
+export type {
+  CancelPrefixResult,
+  CancelResult,
+  PrefixCount,
+} from '../../proto/http/unique-jobs.ts';
 export type { MessageEnd } from '../../proto/http/message-results.ts';
 export type {
   BrowsedMessage,
@@ -127,13 +131,13 @@ export type {
   FailureCause,
   SharedValue,
   SickWorker,
-} from '../../proto/shared/diagnosis/comparison/failure-causes.ts';
+} from '../../proto/shared/diagnosis/comparison/failure-cause-types.ts';
 export type { Cause, Reason } from '../../proto/shared/diagnosis/groups/verdict.ts';
 export type {
   BrokerIncident,
   BrokerIncidents,
   Incident,
-} from '../../proto/shared/diagnosis/incidents/incidents.ts';
+} from '../../proto/shared/diagnosis/incidents/incident-types.ts';
 export type { Issue } from './chasqui-error.ts';
 export type { ConnectOptions } from './connect.ts';
 export type { DefinitionSet } from './definitions/definition-schema.ts';
@@ -152,11 +156,11 @@ export type {
   DeleteMatchesOptions,
   Matches,
   PostponeOptions,
-} from './resources/group-matches.ts';
-export type { RetryOptions } from './resources/group-messages.ts';
+} from './resources/message-search-actions.ts';
+export type { RetryOptions } from './resources/receive-settle-browse-calls.ts';
 export type { WhyOptions } from './resources/groups.ts';
 export type { AckOptions, EndedMessage } from './resources/job-results.ts';
-export type { SendOptions } from './resources/messages.ts';
+export type { SendOptions } from './resources/low-level-message-calls.ts';
 export type { NamedJob, NamedQueue } from './resources/named-job-types.ts';
 export type { QueueClient } from './resources/queue-client.ts';
 export type { CancelPrefixOptions, Job } from './resources/queues.ts';

@@ -1,4 +1,4 @@
-import { identityText } from '../../proto/http/broker-identity.ts';
+import { identityText } from '../../proto/http/broker-identity-header.ts';
 import type { Chasqui } from './chasqui.ts';
 import { ChasquiError } from './chasqui-error.ts';
 import { undiciPools } from './connections/undici-pool.ts';

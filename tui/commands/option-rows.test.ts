@@ -12,7 +12,7 @@ import {
 import { quotaSettings } from '../../proto/quotas.ts';
 import { scheduleOptions } from '../../proto/schedule-options.ts';
 import { optionLabel, optionName } from '../text/option-text.ts';
-import { flagName, flagsOf } from './option-flags.ts';
+import { flagName, flagsOf } from './flags-from-option-tables.ts';
 import { create } from './subscriptions/subscription-commands.ts';
 
 const messages = { ...messageOptions, ...queueMessageOptions, ...topicMessageOptions };

@@ -81,7 +81,7 @@ const registry: Readonly<Loaders> = {
   ui: async () => (await import('./ui/ui.ts')).ui,
   ...from(
     '',
-    () => import('./session/session-commands.ts'),
+    () => import('./session/register-and-login-commands.ts'),
     'register',
     'login',
     'logout',
@@ -106,7 +106,7 @@ const registry: Readonly<Loaders> = {
   ...from('sub', subs, 'create', 'seek'),
   ...groupCommands('sub', async () => (await subs()).subscriptionKind),
   ...from('schedule', schedules, 'create', 'ls', 'info', 'update', 'pause', 'resume', 'run', 'rm'),
-  'route explain': async () => (await import('./explain/explain.ts')).explain,
+  'route explain': async () => (await import('./explain/route-explain-command.ts')).explain,
   ...from(
     'client',
     () => import('./mqtt/client-commands.ts'),
@@ -121,7 +121,7 @@ const registry: Readonly<Loaders> = {
   why: async () => (await import('./diagnosis/why.ts')).why,
   ...from(
     'cause',
-    () => import('./diagnosis/cause-commands.ts'),
+    () => import('./diagnosis/act-on-cause-commands.ts'),
     'retry',
     'redrive',
     'pause',
@@ -134,7 +134,7 @@ const registry: Readonly<Loaders> = {
   'cluster settings': async () => (await import('./cluster/settings.ts')).settings,
   'cluster drain': async () => (await import('./cluster/drain.ts')).drain,
   'cluster lead': async () => (await import('./cluster/transfer-leadership.ts')).lead,
-  'cluster replace-key': async () => (await import('./cluster/replace-key.ts')).replaceKey,
+  'cluster replace-key': async () => (await import('./cluster/replace-signing-key.ts')).replaceKey,
   'cluster recover': async () => (await import('./cluster/recover.ts')).recover,
   'cluster replace-secret': async () => (await import('./cluster/replace-secret.ts')).replaceSecret,
   'storage info': async () => (await import('./storage/info.ts')).info,

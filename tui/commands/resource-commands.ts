@@ -6,7 +6,7 @@ import {
   groupSorts,
   listSearchHelp,
   topicSorts,
-} from '../../proto/shared/text/search/list-search.ts';
+} from '../../proto/shared/text/search/list-sort-and-filter.ts';
 import type { CallOptions, Chasqui, UpdatePreview } from '../client/client.ts';
 import { retryIfResponseLost } from '../client/internal.ts';
 import { hasErrorCode } from '../operations/has-error-code.ts';
@@ -18,8 +18,8 @@ import { type CommandContext, defineCommand, type RequiredPermission } from './c
 import { usageError } from './command-error.ts';
 import { nameSearchOption, namesOptions } from './common-options.ts';
 import { confirmFlag, planOnce } from './confirm.ts';
-import { lossAnswer, lossQuestion, warnOfLoss } from './data-loss-warning.ts';
-import { warnRetainedPayloads } from './groups/retained-payload-warning.ts';
+import { lossAnswer, lossQuestion, warnOfLoss } from './option-change-loss-warning.ts';
+import { warnRetainedPayloads } from './groups/deleted-payload-warning.ts';
 import {
   type Argument,
   choice,
@@ -29,8 +29,8 @@ import {
   one,
   text as textOption,
 } from './option.ts';
-import { flagsForUpdate, flagsOf, readFlags, typedValues } from './option-flags.ts';
-import { withHiddenCount } from './print/hidden-row-count.ts';
+import { flagsForUpdate, flagsOf, readFlags, typedValues } from './flags-from-option-tables.ts';
+import { withHiddenCount } from './print/forbidden-row-count.ts';
 import { type TableView, text } from './print/output-view.ts';
 import { withClusterStatus } from './print/placement-rows.ts';
 

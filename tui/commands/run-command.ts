@@ -9,7 +9,7 @@ import { suggestOtherContext } from './connection/suggest-context.ts';
 import { notFoundHint } from './not-found-hint.ts';
 import type { ParsedCommand } from './parse-arguments.ts';
 import { describeRefusal } from './print/describe-error.ts';
-import { endOutput } from './print/hidden-row-count.ts';
+import { endOutput } from './print/forbidden-row-count.ts';
 import { withConnectionFlags } from './print/output-view.ts';
 import { isRefused, type RefusedItem, reportError, reportRefused } from './print/report-error.ts';
 import { rowPrinter } from './print/row-printer.ts';

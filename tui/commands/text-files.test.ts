@@ -8,7 +8,7 @@ import { readPeerTls, readSettingFiles } from '../../broker/start/read-credentia
 import { withTemporaryDirectory } from '../../broker/test/rig/temporary-directory.ts';
 import { groupOptions } from '../../proto/options.ts';
 import { readCaCertificates } from '../client/contexts/context-store.ts';
-import { readFlags } from './option-flags.ts';
+import { readFlags } from './flags-from-option-tables.ts';
 import { readSecret } from './serve/cluster-options.ts';
 
 /** A text in each encoding, with and without a byte order mark, and with each line end. */

@@ -7,10 +7,13 @@ import {
   type GroupHealth,
   healthOf,
   reachedSizeLimitOf,
-} from '../../proto/shared/diagnosis/groups/group-health.ts';
+} from '../../proto/shared/diagnosis/groups/health-facts.ts';
 import { type Reason, verdictOf } from '../../proto/shared/diagnosis/groups/verdict.ts';
 import { sumOf } from '../../proto/shared/sum.ts';
-import { type ListSort, parseListSearch } from '../../proto/shared/text/search/list-search.ts';
+import {
+  type ListSort,
+  parseListSearch,
+} from '../../proto/shared/text/search/list-sort-and-filter.ts';
 import type {
   CallOptions,
   Chasqui,
@@ -20,8 +23,8 @@ import type {
   Topic,
   Traffic,
 } from '../client/client.ts';
-import type { HiddenCount } from '../text/hidden-count-text.ts';
-import { type GroupDescription, unsettledCount } from './group-description.ts';
+import type { HiddenCount } from '../text/no-access-count-text.ts';
+import { type GroupDescription, unsettledCount } from './unsettled-count.ts';
 import { hasErrorCode } from './has-error-code.ts';
 import { omitUndefined } from './omit-undefined.ts';
 

@@ -1,5 +1,5 @@
 import { errorCatalogue, isErrorCode } from '../../proto/error-catalogue.ts';
-import { trafficSecondsMax } from '../../proto/shared/text/search/list-search.ts';
+import { trafficSecondsMax } from '../../proto/shared/text/search/list-sort-and-filter.ts';
 import type { Chasqui } from '../client/client.ts';
 import { ChasquiError, type ContextMark } from '../client/internal.ts';
 import { describeError } from '../commands/print/describe-error.ts';

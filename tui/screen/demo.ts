@@ -3,7 +3,7 @@ import type { DemoLine } from '../operations/demo/demo-scenario.ts';
 import { runDemoTraffic } from '../operations/demo/demo-traffic.ts';
 import { formatCommand } from '../text/suggested-commands.ts';
 import { errorText } from './broker-connection.ts';
-import { readIncidents } from './diagnosis/current-incidents.ts';
+import { readIncidents } from './diagnosis/poll-current-incidents.ts';
 import { incidentRepairs } from './diagnosis/incident-actions.ts';
 import { IncidentList } from './diagnosis/incident-list.ts';
 import { askIfProtected } from './dialogs/question-dialog.ts';

@@ -11,7 +11,7 @@ import {
   type Size,
   smallestSize,
   withBorder,
-} from './terminal/box.ts';
+} from './terminal/areas-and-borders.ts';
 import { keyLabel } from './terminal/input-events.ts';
 import {
   fitLine,

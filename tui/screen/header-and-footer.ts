@@ -12,7 +12,7 @@ import { type KeyMeaning, keysOf } from './key-bindings.ts';
 import { pageActions } from './page-actions.ts';
 import type { Screen, ScreenView } from './screen.ts';
 import { type BackgroundJob, type StatusMessage, toneSigns } from './status-log-and-jobs.ts';
-import { clamp } from './terminal/box.ts';
+import { clamp } from './terminal/areas-and-borders.ts';
 import { inAndOutSeries, rateLine } from './terminal/charts.ts';
 import { keyLabel } from './terminal/input-events.ts';
 import { clickable, fitLine, justify, type Line, lineWidth, span } from './terminal/styled-line.ts';

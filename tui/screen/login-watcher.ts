@@ -1,6 +1,6 @@
 import { connect } from '../client/client.ts';
 import { ContextStore } from '../client/internal.ts';
-import { type ListedContext, listContexts } from '../operations/saved-contexts.ts';
+import { type ListedContext, listContexts } from '../operations/list-saved-contexts.ts';
 import type { Screen } from './screen.ts';
 
 export const loginWatcherOf = (screen: Screen): LoginWatcher => new LoginWatcher(screen);

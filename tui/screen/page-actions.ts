@@ -8,7 +8,7 @@ import { askQuestion } from './dialogs/question-dialog.ts';
 import { heldLeasesOf } from './messages/held-leases.ts';
 import type { Page, ScreenAction } from './page.ts';
 import type { Screen } from './screen.ts';
-import { isTooSmall } from './terminal/box.ts';
+import { isTooSmall } from './terminal/areas-and-borders.ts';
 import { suspend } from './terminal/external-programs.ts';
 import { logOutAction } from './views/contexts/log-out.ts';
 import { openFlow } from './views/flow/flow-map.ts';

@@ -1,6 +1,6 @@
 import { sumOf } from '../../proto/shared/sum.ts';
 import type { KeyMeaning } from './key-bindings.ts';
-import type { Area, Box, Size } from './terminal/box.ts';
+import type { Area, Box, Size } from './terminal/areas-and-borders.ts';
 import type { TextEdit } from './terminal/text-field.ts';
 
 /**

@@ -12,7 +12,7 @@ import {
   type Terminal,
 } from './screen.ts';
 import type { StatusTone } from './status-log-and-jobs.ts';
-import { contains, isTooSmall } from './terminal/box.ts';
+import { contains, isTooSmall } from './terminal/areas-and-borders.ts';
 import {
   type KeyEvent,
   keyLabel,

@@ -5,7 +5,7 @@ import { BrokerConnection, type BrokerTarget, errorText } from './broker-connect
 import type { PollFetch, PollOptions, PollResult } from './data-poller.ts';
 import type { Page, Pane, PlacedPane, ScreenAction } from './page.ts';
 import { UserActivity } from './status-log-and-jobs.ts';
-import type { Area, Size } from './terminal/box.ts';
+import type { Area, Size } from './terminal/areas-and-borders.ts';
 import type { CopyResult } from './terminal/clipboard.ts';
 
 /** A tab of the screen. */

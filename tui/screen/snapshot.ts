@@ -2,7 +2,7 @@ import { usageError } from '../commands/command-error.ts';
 import type { ScreenFrame } from './draw-frame.ts';
 import type { ScreenOptions, Terminal } from './screen.ts';
 import { ScreenSession } from './screen-session.ts';
-import { isTooSmall, type Size, smallestSize } from './terminal/box.ts';
+import { isTooSmall, type Size, smallestSize } from './terminal/areas-and-borders.ts';
 import { renderPlainText, renderStyledText } from './terminal/components/render-to-text.tsx';
 import { detectTerminalStyle } from './terminal/terminal-style.ts';
 import { views } from './views/views.ts';

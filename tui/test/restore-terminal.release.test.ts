@@ -8,7 +8,7 @@ import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { withTmuxTerminal } from '../../docs/tools/pictures/tmux-terminal.ts';
 import { connect } from '../client/client.ts';
 import { spawnChasqui } from '../commands/test/spawn-chasqui.ts';
-import { isReady, readNodeFile } from '../commands/up/local-node.ts';
+import { isReady, readNodeFile } from '../commands/up/find-local-node.ts';
 import {
   assertTerminalRestored,
   main,

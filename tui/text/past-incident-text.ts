@@ -5,7 +5,7 @@ import { limits } from '../../proto/limits.ts';
 import { comparedLines } from '../../proto/shared/diagnosis/advice.ts';
 import { formatAge, formatRunTime } from '../../proto/shared/diagnosis/format-text.ts';
 import { changeLines, inLocalTime } from '../../proto/shared/diagnosis/groups/load-change-text.ts';
-import type { Incident } from '../../proto/shared/diagnosis/incidents/incidents.ts';
+import type { Incident } from '../../proto/shared/diagnosis/incidents/incident-types.ts';
 import { clockText, dayText, minuteText } from './number-text.ts';
 
 /** The text to show if there are no incidents. */

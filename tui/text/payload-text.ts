@@ -4,7 +4,7 @@ import { isJsonContent } from '../../proto/shared/text/json/json-scan.ts';
 import type { Delivery } from '../client/client.ts';
 import { payloadBytes } from '../client/internal.ts';
 import { bytesText } from './number-text.ts';
-import { celeryTaskOf, unwrapPayload } from './unwrap-payload.ts';
+import { celeryTaskOf, unwrapPayload } from './unwrap-base64-json.ts';
 
 /** Decodes UTF-8. Returns `undefined` for invalid bytes. */
 export function utf8Of(bytes: Uint8Array): string | undefined {

@@ -1,5 +1,5 @@
 import type { Receiver, RouteExplanation } from '../client/client.ts';
-import { hiddenText } from './hidden-count-text.ts';
+import { hiddenText } from './no-access-count-text.ts';
 
 interface ExplanationLine {
   readonly text: string;

@@ -1,4 +1,4 @@
-import type { IEntry } from '../../../proto/log/log-messages.ts';
+import type { IEntry } from '../../../proto/log/protobuf-types.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { CatalogState } from '../../core/catalog/catalog-state.ts';
 import type { CatalogWriter } from '../auth-environment.ts';

@@ -4,8 +4,8 @@ import type {
   PartitionRecord,
   VersionedRecord,
 } from '../../core/cluster/replica/partition-record.ts';
-import type { ProposalOutcome } from '../../core/cluster/replica/replica-input.ts';
-import type { StoreIdentity } from '../../core/cluster/replica/store-identity.ts';
+import type { ProposalOutcome } from '../../core/cluster/replica/replica-inputs-and-effects.ts';
+import type { StoreIdentity } from '../../core/cluster/replica/check-store-identity.ts';
 import type {
   ClusterRecord,
   Coordinator,

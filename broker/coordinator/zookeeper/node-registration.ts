@@ -4,7 +4,7 @@ import {
   ownerOfForeignStore,
   reasonForNewStorageId,
   type StoreIdentity,
-} from '../../core/cluster/replica/store-identity.ts';
+} from '../../core/cluster/replica/check-store-identity.ts';
 import type { ControllerSeat, RegistrationOutcome } from '../coordinator.ts';
 import {
   absentNodes,
@@ -14,7 +14,7 @@ import {
   registeredNodes,
 } from './cluster-reads.ts';
 import { emptyData, seatRemoval, writeChange } from './cluster-transactions.ts';
-import { ZooKeeperRefusal } from './znode.ts';
+import { ZooKeeperRefusal } from './znode-types-and-errors.ts';
 import { decodeSeat, encodeContents, type NodeContents } from './znode-contents.ts';
 import type { ZnodePaths } from './znode-paths.ts';
 import type { ZooKeeperSession } from './zookeeper-session.ts';

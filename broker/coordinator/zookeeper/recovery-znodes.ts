@@ -8,10 +8,10 @@ import type {
   RecoveryRequest,
 } from '../../core/cluster/recovery/store-admission.ts';
 import type { StoreReport } from '../../core/cluster/recovery/store-report.ts';
-import type { ProposalOutcome } from '../../core/cluster/replica/replica-input.ts';
+import type { ProposalOutcome } from '../../core/cluster/replica/replica-inputs-and-effects.ts';
 import { emptyNodeContents, readNodes, readRecords, registeredNodes } from './cluster-reads.ts';
 import { emptyData, placementChange, writeChange } from './cluster-transactions.ts';
-import type { ZnodeChange } from './znode.ts';
+import type { ZnodeChange } from './znode-types-and-errors.ts';
 import {
   decodeAnnouncement,
   decodeCluster,

@@ -1,4 +1,4 @@
-import { deferInOrder } from './znode.ts';
+import { deferInOrder } from './znode-types-and-errors.ts';
 
 /**
  * Repeats a read whenever its znodes change. A ZooKeeper watch fires only once, carries no data and

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { sampleCluster, sampleRecord } from '../test/contract-process.ts';
-import { ZooKeeperRefusal } from './znode.ts';
+import { ZooKeeperRefusal } from './znode-types-and-errors.ts';
 import {
   decodeCluster,
   decodeLive,

@@ -11,9 +11,9 @@ import type {
   WaitReason,
 } from '../../core/cluster/recovery/store-admission.ts';
 import type { InSyncMember, PartitionRecord } from '../../core/cluster/replica/partition-record.ts';
-import type { RegisteredStore } from '../../core/cluster/replica/store-identity.ts';
+import type { RegisteredStore } from '../../core/cluster/replica/check-store-identity.ts';
 import type { ClusterRecord, ControllerSeat } from '../coordinator.ts';
-import { ZooKeeperRefusal } from './znode.ts';
+import { ZooKeeperRefusal } from './znode-types-and-errors.ts';
 
 /** Content of a node's persistent znode. */
 export interface NodeContents {

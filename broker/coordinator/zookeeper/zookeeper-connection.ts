@@ -14,7 +14,7 @@ import {
   type ZnodeChange,
   ZooKeeperRefusal,
   ZooKeeperUnreachable,
-} from './znode.ts';
+} from './znode-types-and-errors.ts';
 
 /** The credentials that resume a ZooKeeper session on a new connection. */
 export interface SessionKey {

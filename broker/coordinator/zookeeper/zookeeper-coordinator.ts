@@ -4,9 +4,12 @@ import type {
   PartitionRecord,
   VersionedRecord,
 } from '../../core/cluster/replica/partition-record.ts';
-import type { Proposal, ProposalOutcome } from '../../core/cluster/replica/replica-input.ts';
-import { withReplicationFactor } from '../../core/cluster/replica/replication-factor.ts';
-import type { StoreIdentity } from '../../core/cluster/replica/store-identity.ts';
+import type {
+  Proposal,
+  ProposalOutcome,
+} from '../../core/cluster/replica/replica-inputs-and-effects.ts';
+import { withReplicationFactor } from '../../core/cluster/replica/raise-replication-factor.ts';
+import type { StoreIdentity } from '../../core/cluster/replica/check-store-identity.ts';
 import type {
   ClusterRecord,
   Coordinator,
@@ -39,7 +42,7 @@ import type { ZooKeeperLocation } from './parse-zookeeper-url.ts';
 import { RecordCache } from './record-cache.ts';
 import { RecoveryZnodes } from './recovery-znodes.ts';
 import { WatchedRead } from './watched-read.ts';
-import { deferInOrder, ZooKeeperRefusal, ZooKeeperUnreachable } from './znode.ts';
+import { deferInOrder, ZooKeeperRefusal, ZooKeeperUnreachable } from './znode-types-and-errors.ts';
 import { decodeCluster, decodeSeat, encodeContents } from './znode-contents.ts';
 import { isSegment, levelFence, type ZnodePaths, znodePaths } from './znode-paths.ts';
 import { type SessionChange, ZooKeeperSession } from './zookeeper-session.ts';

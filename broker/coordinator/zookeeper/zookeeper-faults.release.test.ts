@@ -7,7 +7,7 @@ import type { ContractProcess } from '../test/contract-process.ts';
 import { sampleCluster, sampleRecord } from '../test/contract-process.ts';
 import { multiType, readType, requestsOf } from './test/frames.ts';
 import { withCoordinators } from './test/with-coordinators.ts';
-import type { ZnodeChange } from './znode.ts';
+import type { ZnodeChange } from './znode-types-and-errors.ts';
 import { ZooKeeperSession } from './zookeeper-session.ts';
 
 const test = testUnless(missingPackage(...zookeeperPackages));

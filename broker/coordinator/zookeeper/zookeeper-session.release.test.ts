@@ -10,7 +10,7 @@ import {
   zxidOfConnect,
 } from './test/frames.ts';
 import { withSessionRig, zookeeper } from './test/with-session.ts';
-import { ZooKeeperUnreachable } from './znode.ts';
+import { ZooKeeperUnreachable } from './znode-types-and-errors.ts';
 import type { ZooKeeperSession } from './zookeeper-session.ts';
 
 const test = testUnless(missingPackage(...zookeeperPackages));

@@ -1,6 +1,6 @@
 import type { ServerAddress } from './parse-zookeeper-url.ts';
 import { RoundRobinServers } from './round-robin-servers.ts';
-import { deferInOrder, type Znode, type ZnodeChange } from './znode.ts';
+import { deferInOrder, type Znode, type ZnodeChange } from './znode-types-and-errors.ts';
 import { type SessionKey, ZooKeeperConnection } from './zookeeper-connection.ts';
 
 /**

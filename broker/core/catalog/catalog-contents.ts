@@ -6,7 +6,7 @@ import {
 import {
   isAddressPattern,
   nameOfPattern,
-} from '../../../proto/shared/text/topics/address-pattern.ts';
+} from '../../../proto/shared/text/topics/grant-address-pattern.ts';
 import { assert } from '../assert.ts';
 import { memoryChargeOf } from '../memory/catalog-heap-estimate.ts';
 import { ByteTally } from '../memory/memory-budget.ts';

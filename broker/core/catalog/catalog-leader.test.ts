@@ -1,9 +1,9 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { IEntry } from '../../../proto/log/log-messages.ts';
+import type { IEntry } from '../../../proto/log/protobuf-types.ts';
 import { defaultGroupOptions } from '../groups/group-options.ts';
 import { PartitionLog } from '../log/partition-log.ts';
-import type { ReplyValue } from '../partition/partition-input.ts';
+import type { ReplyValue } from '../partition/input-and-effect-types.ts';
 import { CatalogLeader } from './catalog-leader.ts';
 import { CatalogState } from './catalog-state.ts';
 

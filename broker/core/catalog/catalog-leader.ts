@@ -1,7 +1,11 @@
-import type { IEntry } from '../../../proto/log/log-messages.ts';
+import type { IEntry } from '../../../proto/log/protobuf-types.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
 import { CommitWaiters } from '../partition/commit-waiters.ts';
-import type { InputOf, PartitionEffect, RefusedOutcome } from '../partition/partition-input.ts';
+import type {
+  InputOf,
+  PartitionEffect,
+  RefusedOutcome,
+} from '../partition/input-and-effect-types.ts';
 import type { CatalogState } from './catalog-state.ts';
 import { isClientEntry, isKnownEntry } from './entry-predicates.ts';
 import { timeOfClientEntry } from './mqtt-session-changes.ts';

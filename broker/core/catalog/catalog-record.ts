@@ -1,4 +1,4 @@
-import { Entry, type IEntry, type IGrant } from '../../../proto/log/log-messages.ts';
+import { Entry, type IEntry, type IGrant } from '../../../proto/log/protobuf-types.ts';
 import { decodeOptions, type TopicOptions, topicOptions } from '../../../proto/options.ts';
 import { type QuotaSettings, quotaSettings } from '../../../proto/quotas.ts';
 import { assert } from '../assert.ts';

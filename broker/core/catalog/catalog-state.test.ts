@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { levelNeededBy } from '../../../proto/log/feature-level.ts';
-import { Entry, type IEntry } from '../../../proto/log/log-messages.ts';
+import { Entry, type IEntry } from '../../../proto/log/protobuf-types.ts';
 import { defaultGroupOptions } from '../groups/group-options.ts';
 import { CatalogState } from './catalog-state.ts';
 import { isKnownEntry } from './entry-predicates.ts';

@@ -1,6 +1,6 @@
 import { limits } from '../../../proto/limits.ts';
 import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
-import { Entry, type IEntry } from '../../../proto/log/log-messages.ts';
+import { Entry, type IEntry } from '../../../proto/log/protobuf-types.ts';
 import { firstLevel } from '../../../proto/shared/text/topics/mqtt-names.ts';
 import { assert } from '../assert.ts';
 import { hashBytes, hashNumber } from '../log/hash-bytes.ts';

@@ -1,6 +1,6 @@
 // Predicates on a catalog entry that need no state of the catalog.
 import { supportedFeatureLevel } from '../../../proto/log/feature-level.ts';
-import type { IEntry } from '../../../proto/log/log-messages.ts';
+import type { IEntry } from '../../../proto/log/protobuf-types.ts';
 import type { DefinitionRecord } from './catalog-record.ts';
 
 export function isClientEntry({

@@ -1,5 +1,5 @@
 // Decides what a catalog entry does to the stored MQTT sessions.
-import type { IEntry } from '../../../proto/log/log-messages.ts';
+import type { IEntry } from '../../../proto/log/protobuf-types.ts';
 import {
   afterConnect,
   afterDisconnect,

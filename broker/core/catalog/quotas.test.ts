@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { levelNeededBy, teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
-import { Entry, type IEntry } from '../../../proto/log/log-messages.ts';
+import { Entry, type IEntry } from '../../../proto/log/protobuf-types.ts';
 import type { Quotas } from '../../../proto/quotas.ts';
 import { payerOf } from './catalog-record.ts';
 import { CatalogState } from './catalog-state.ts';

@@ -1,7 +1,7 @@
 // The rules of quotas that need only the catalog. broker/router/quotas/ counts stored bytes and
 // connections.
 import { quotaRefusalFeatureLevel } from '../../../proto/log/feature-level.ts';
-import type { IEntry } from '../../../proto/log/log-messages.ts';
+import type { IEntry } from '../../../proto/log/protobuf-types.ts';
 import {
   type Filler,
   fillerText,

@@ -1,5 +1,8 @@
 import { countBefore } from '../../../proto/shared/binary-search.ts';
-import { everyUser, nameOfPattern } from '../../../proto/shared/text/topics/address-pattern.ts';
+import {
+  everyUser,
+  nameOfPattern,
+} from '../../../proto/shared/text/topics/grant-address-pattern.ts';
 import {
   type GrantRecord,
   grantName,

@@ -1,10 +1,10 @@
-import type { IEntry } from '../../../proto/log/log-messages.ts';
+import type { IEntry } from '../../../proto/log/protobuf-types.ts';
 import {
   isAddressPattern,
   nameOfPattern,
-} from '../../../proto/shared/text/topics/address-pattern.ts';
+} from '../../../proto/shared/text/topics/grant-address-pattern.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
-import type { RefusedOutcome } from '../partition/partition-input.ts';
+import type { RefusedOutcome } from '../partition/input-and-effect-types.ts';
 import { markOlderPolicies } from './access/dead-letter-permissions.ts';
 import {
   type GrantRecord,

@@ -1,8 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { addStateSize, emptyStateSize } from '../groups/state-size.ts';
+import { addStateSize, emptyStateSize } from '../groups/state-size-metrics.ts';
 import { TableBlock } from '../packed/sorted-table.ts';
-import type { ReplyValue } from '../partition/partition-input.ts';
+import type { ReplyValue } from '../partition/input-and-effect-types.ts';
 import { OneQueueLeader } from '../partition/test/one-queue-leader.ts';
 import { applyOne } from '../partition/test/test-leader.ts';
 import { KeptIds } from './acked-ids.ts';

@@ -11,7 +11,7 @@
 //
 // Invariant: an id is not kept while an unfinished job holds it.
 import { limits } from '../../../proto/limits.ts';
-import type { IEarlyTrim, ISettled } from '../../../proto/log/log-messages.ts';
+import type { IEarlyTrim, ISettled } from '../../../proto/log/protobuf-types.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { CheckpointBlocks } from '../packed/checkpoint-blocks.ts';
 import type { TableBlock, TableRow } from '../packed/sorted-table.ts';

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
-import { GroupFoldState, type IEntry } from '../../../proto/log/log-messages.ts';
+import { GroupFoldState, type IEntry } from '../../../proto/log/protobuf-types.ts';
 import { Random } from '../../test/simulation/random.ts';
 import { DataPartitionState } from '../groups/data-partition-state.ts';
 

@@ -1,4 +1,4 @@
-import type { IDedupRule } from '../../../proto/log/log-messages.ts';
+import type { IDedupRule } from '../../../proto/log/protobuf-types.ts';
 import { type SipKey, sipHash } from '../packed/sip-hash.ts';
 import { SortedTable, sortPositions, TableBlock, type TableRow } from '../packed/sorted-table.ts';
 import type { KnownId } from './dedup-table.ts';

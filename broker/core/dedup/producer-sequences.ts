@@ -1,5 +1,5 @@
 import { limits } from '../../../proto/limits.ts';
-import type { IMessage } from '../../../proto/log/log-messages.ts';
+import type { IMessage } from '../../../proto/log/protobuf-types.ts';
 import type { ProducerHistory } from './packed-producers.ts';
 
 /** The value of `decidedBelow` for a producer that sends none. */

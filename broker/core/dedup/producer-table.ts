@@ -1,5 +1,5 @@
 import { limits } from '../../../proto/limits.ts';
-import type { IMessage, IProducerState } from '../../../proto/log/log-messages.ts';
+import type { IMessage, IProducerState } from '../../../proto/log/protobuf-types.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import {
   PackedProducers,

@@ -1,7 +1,7 @@
 import { limits } from '../../../proto/limits.ts';
-import type { IMessage, IProducerState, ISenderRule } from '../../../proto/log/log-messages.ts';
-import { isMoveKey } from '../groups/dead-letter-moves.ts';
-import { hasCopyKey } from './moved-job-ids.ts';
+import type { IMessage, IProducerState, ISenderRule } from '../../../proto/log/protobuf-types.ts';
+import { isMoveKey } from '../groups/dead-letter-move-rules.ts';
+import { hasCopyKey } from './keep-id-across-moves.ts';
 import { PendingProducers } from './pending-producers.ts';
 import type { ProducerSequences } from './producer-sequences.ts';
 import { ProducerTable } from './producer-table.ts';

@@ -1,4 +1,4 @@
-import type { IMessage, IRevivedJob } from '../../../proto/log/log-messages.ts';
+import type { IMessage, IRevivedJob } from '../../../proto/log/protobuf-types.ts';
 import { CheckpointBlocks } from '../packed/checkpoint-blocks.ts';
 import type { BlockObserver, TableBlock, TableRow } from '../packed/sorted-table.ts';
 import { hashOf, IdHashTable, idIn } from './id-hash-table.ts';

@@ -19,12 +19,12 @@ import {
 import { runTimesAgree } from '../../../proto/shared/diagnosis/groups/load-changes.ts';
 import { isIdentified } from '../../../proto/shared/diagnosis/worker-name.ts';
 import { joinWords } from '../../../proto/shared/text/join-words.ts';
-import type { CausePart } from './failures/failure-sample.ts';
+import type { CausePart } from './failures/failure-sample-types.ts';
 import { valueIn } from './traits/trait-predicates.ts';
 import { describeTrait, withTraitPhrase } from './traits/trait-text.ts';
-import type { Flood } from './waits/compare-arrivals.ts';
+import type { Flood } from './waits/find-arrival-floods.ts';
 import type { Starvation } from './waits/compare-priorities.ts';
-import { isWorker, type RunTimes, type SlowJobs } from './waits/compare-run-times.ts';
+import { isWorker, type RunTimes, type SlowJobs } from './waits/find-slow-job-traits.ts';
 import type { Shortage } from './waits/wait-sample.ts';
 import type { StuckWorkers } from './workers/stuck-workers.ts';
 

@@ -1,5 +1,5 @@
 // The messages in the rows that a dispatcher has read, for delivery or for an expiry check.
-import { Entry } from '../../../proto/log/log-messages.ts';
+import { Entry } from '../../../proto/log/protobuf-types.ts';
 import { assert, fail } from '../assert.ts';
 import { messageSize } from '../groups/data-partition-state.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';

@@ -5,7 +5,7 @@ import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { OffsetRun } from '../groups/offset-index.ts';
 import type { ChosenMessage } from '../groups/order/delivery-lane.ts';
 import type { PostponeRule } from '../postpone/postpone-rule.ts';
-import { readyCount } from '../postpone/postponed-messages.ts';
+import { readyCount } from '../postpone/postponed-state-lookups.ts';
 import { readyMatchRequestOf } from '../postpone/rule-match-request.ts';
 import { BacklogReader } from './backlog-reader.ts';
 import { decodePickedMessages, expiredAmong, type ReadRow } from './decode-picked-messages.ts';

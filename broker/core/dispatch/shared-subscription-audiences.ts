@@ -2,7 +2,7 @@
 // permissions form an audience. Each audience walks through the backlog by itself, so a message
 // that it may not read neither uses up an attempt nor holds up the later ones.
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import { isStaged } from '../postpone/postponed-messages.ts';
+import { isStaged } from '../postpone/postponed-state-lookups.ts';
 import { routesMatching } from '../routing/filter-trie.ts';
 import type { BacklogReader } from './backlog-reader.ts';
 import type { WaitingConsumer } from './leases/lease.ts';

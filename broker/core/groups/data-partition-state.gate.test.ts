@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Entry, type IEntry, Outcome, PurgeScope } from '../../../proto/log/log-messages.ts';
+import { Entry, type IEntry, Outcome, PurgeScope } from '../../../proto/log/protobuf-types.ts';
 import { NaivePartition } from '../../test/simulation/models/naive-partition.ts';
 import {
   countsOf,

@@ -15,7 +15,7 @@ import {
   Outcome,
   PartState,
   PurgeScope,
-} from '../../../proto/log/log-messages.ts';
+} from '../../../proto/log/protobuf-types.ts';
 import { assert, fail } from '../assert.ts';
 import { KeptIds, keptIdsCutOf } from '../dedup/acked-ids.ts';
 import { DedupTable, type KnownId } from '../dedup/dedup-table.ts';
@@ -32,7 +32,7 @@ import { scheduleOf } from '../schedules/schedule-record.ts';
 import { ScheduleTable } from '../schedules/schedule-table.ts';
 import { SubscriptionRoutes } from '../topics/subscription-routes.ts';
 import { decodeTopicDefinition, TopicStream } from '../topics/topic-stream.ts';
-import { encodePart, hashParts, restoreTablePart } from './checkpoint/checkpoint-parts.ts';
+import { encodePart, hashParts, restoreTablePart } from './checkpoint/checkpoint-part-codec.ts';
 import { decodeGroupState } from './checkpoint/group-state-codec.ts';
 import { isStateTablePart, StateTableBlocks } from './checkpoint/state-table-blocks.ts';
 import { DeliveryGroup } from './delivery-group.ts';

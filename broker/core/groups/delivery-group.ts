@@ -8,7 +8,7 @@ import {
   type IReturned,
   type ISettled,
   Outcome,
-} from '../../../proto/log/log-messages.ts';
+} from '../../../proto/log/protobuf-types.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { assert } from '../assert.ts';
 import type { KeptIdsCut } from '../dedup/acked-ids.ts';
@@ -34,7 +34,7 @@ import {
   openParts,
 } from './miscount-repair.ts';
 import type { OrderIndex } from './order/order-index.ts';
-import type { StateSize } from './state-size.ts';
+import type { StateSize } from './state-size-metrics.ts';
 import { noneTakenBack, withTakeBack } from './taken-back-messages.ts';
 
 /**

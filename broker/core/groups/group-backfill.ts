@@ -1,4 +1,4 @@
-import type { IFilled } from '../../../proto/log/log-messages.ts';
+import type { IFilled } from '../../../proto/log/protobuf-types.ts';
 import { assert } from '../assert.ts';
 import type { DeliveryGroup } from './delivery-group.ts';
 import type { OffsetIndex } from './offset-index.ts';

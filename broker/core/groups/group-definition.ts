@@ -1,4 +1,4 @@
-import type { IGroupDefined } from '../../../proto/log/log-messages.ts';
+import type { IGroupDefined } from '../../../proto/log/protobuf-types.ts';
 import { decodeGroupOptions, type GroupOptions } from './group-options.ts';
 
 /**

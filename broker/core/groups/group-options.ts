@@ -1,5 +1,5 @@
 import { limits } from '../../../proto/limits.ts';
-import type { IGroupOptions } from '../../../proto/log/log-messages.ts';
+import type { IGroupOptions } from '../../../proto/log/protobuf-types.ts';
 import {
   decodeOptions,
   groupOptions,

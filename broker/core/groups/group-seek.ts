@@ -4,7 +4,7 @@ import {
   type ISettled,
   type ISought,
   Outcome,
-} from '../../../proto/log/log-messages.ts';
+} from '../../../proto/log/protobuf-types.ts';
 import { assert } from '../assert.ts';
 import type { DeliveryGroup } from './delivery-group.ts';
 

@@ -3,7 +3,7 @@ import { EndedIntervals } from '../packed/interval-set.ts';
 import type { ExpiringMessage } from './expiry-set.ts';
 import { type LifetimeKind, MessageLifetimes } from './message-lifetimes.ts';
 import { MessageStateTable, type StateRow, type StateRowDetails } from './message-state-table.ts';
-import type { StateSize } from './state-size.ts';
+import type { StateSize } from './state-size-metrics.ts';
 
 export const stateTableKinds = ['returned', 'scheduled', 'retrying', 'dead'] as const;
 export type StateTableKind = (typeof stateTableKinds)[number];

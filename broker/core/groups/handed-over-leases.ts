@@ -1,4 +1,4 @@
-import type { ILeaseState, ILeases, IRuleWindow } from '../../../proto/log/log-messages.ts';
+import type { ILeaseState, ILeases, IRuleWindow } from '../../../proto/log/protobuf-types.ts';
 
 /**
  * The leases and recent deliveries of one group, as a leader logs them before a planned leader

@@ -1,6 +1,6 @@
 // The incidents that a queue or subscription keeps in its first partition.
 // `router/diagnosis/incident-examiner.ts` explains how they come about.
-import type { IIncident } from '../../../proto/log/log-messages.ts';
+import type { IIncident } from '../../../proto/log/protobuf-types.ts';
 
 /**
  * The kinds of records. A `backlog` is no incident yet: it only keeps the stats of "before" for

@@ -1,4 +1,4 @@
-import type { IIncident } from '../../../proto/log/log-messages.ts';
+import type { IIncident } from '../../../proto/log/protobuf-types.ts';
 import { firstLevel } from '../../../proto/shared/text/topics/mqtt-names.ts';
 import type { PrunableEntries } from '../log/prunable-entries.ts';
 import type { DeliveryGroup } from './delivery-group.ts';

@@ -1,4 +1,4 @@
-import type { IGroupState } from '../../../proto/log/log-messages.ts';
+import type { IGroupState } from '../../../proto/log/protobuf-types.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { type ExpiringMessage, ExpirySet } from './expiry-set.ts';
 

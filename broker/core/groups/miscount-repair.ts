@@ -5,7 +5,7 @@
 // The state machine ignores that entry, so its messages are delivered again. From then on the group
 // is *miscounted*: its entries are applied as far as they fit, and its counts are estimates until
 // no message is left.
-import { type ISettled, Outcome } from '../../../proto/log/log-messages.ts';
+import { type ISettled, Outcome } from '../../../proto/log/protobuf-types.ts';
 import type { IntervalSet } from '../packed/interval-set.ts';
 import type { MessageStateTable } from './message-state-table.ts';
 import type { OrderIndex } from './order/order-index.ts';

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { GroupState, type IEntry, PartState } from '../../../proto/log/log-messages.ts';
+import { GroupState, type IEntry, PartState } from '../../../proto/log/protobuf-types.ts';
 import { DataPartitionState } from './data-partition-state.ts';
 
 const queue = 3;

@@ -1,4 +1,4 @@
-import type { IReturnedMessage, ITakenBack } from '../../../proto/log/log-messages.ts';
+import type { IReturnedMessage, ITakenBack } from '../../../proto/log/protobuf-types.ts';
 
 /** The reason of a failed attempt that an owner ended. */
 export const takenBackReason = 'taken_back';

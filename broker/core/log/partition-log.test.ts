@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { encodeEntries } from '../../../proto/log/encode-entries.ts';
-import type { IEntry } from '../../../proto/log/log-messages.ts';
+import type { IEntry } from '../../../proto/log/protobuf-types.ts';
 import { PartitionLog, type StoredLog } from './partition-log.ts';
 import type { StateMachine } from './state-machine.ts';
 

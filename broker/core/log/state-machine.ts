@@ -1,4 +1,4 @@
-import type { IEntry } from '../../../proto/log/log-messages.ts';
+import type { IEntry } from '../../../proto/log/protobuf-types.ts';
 
 export interface StatePart {
   /**

@@ -1,7 +1,7 @@
 // Estimates the heap that the catalog's records take on a node that has a replica of every
 // partition.
 
-import type { IEntry } from '../../../proto/log/log-messages.ts';
+import type { IEntry } from '../../../proto/log/protobuf-types.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import {
   type CatalogRecord,

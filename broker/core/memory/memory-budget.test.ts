@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { IEntry } from '../../../proto/log/log-messages.ts';
+import type { IEntry } from '../../../proto/log/protobuf-types.ts';
 import { CatalogState } from '../catalog/catalog-state.ts';
 import { memoryGrowthOf } from './catalog-heap-estimate.ts';
 import { ByteTally, MemoryBudget } from './memory-budget.ts';

@@ -1,4 +1,4 @@
-import type { IInboxChange, IInboxState } from '../../../proto/log/log-messages.ts';
+import type { IInboxChange, IInboxState } from '../../../proto/log/protobuf-types.ts';
 import { PackedRows } from '../packed/packed-rows.ts';
 import { VarintReader } from '../packed/varint.ts';
 

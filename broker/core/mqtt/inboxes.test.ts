@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
-import { type IInboxChange, type IMessage, PartState } from '../../../proto/log/log-messages.ts';
+import { type IInboxChange, type IMessage, PartState } from '../../../proto/log/protobuf-types.ts';
 import { PrunableEntries } from '../log/prunable-entries.ts';
 import { Inboxes, incomingOf, qos0Rules } from './inboxes.ts';
 

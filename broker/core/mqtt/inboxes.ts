@@ -4,7 +4,7 @@ import type {
   IInboxDefined,
   IInboxState,
   IMessage,
-} from '../../../proto/log/log-messages.ts';
+} from '../../../proto/log/protobuf-types.ts';
 import { hashText } from '../../../proto/log/partition-hash.ts';
 import { hashBytes } from '../log/hash-bytes.ts';
 import type { PrunableEntries } from '../log/prunable-entries.ts';

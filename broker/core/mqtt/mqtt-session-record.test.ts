@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Entry, type IEntry } from '../../../proto/log/log-messages.ts';
+import { Entry, type IEntry } from '../../../proto/log/protobuf-types.ts';
 import {
   afterConnect,
   afterDisconnect,

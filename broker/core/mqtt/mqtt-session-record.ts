@@ -1,6 +1,6 @@
 // The catalog's record of an MQTT session, and the rules by which entries change it.
 // docs/internals/replication.md#how-mqtt-sessions-are-replicated explains them.
-import type { IEntry, ISessionFilter, IWill } from '../../../proto/log/log-messages.ts';
+import type { IEntry, ISessionFilter, IWill } from '../../../proto/log/protobuf-types.ts';
 
 /** One subscription of a persistent MQTT session. */
 export interface SessionFilter {

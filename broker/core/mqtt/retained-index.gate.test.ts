@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { IEntry } from '../../../proto/log/log-messages.ts';
+import type { IEntry } from '../../../proto/log/protobuf-types.ts';
 import { Random } from '../../test/simulation/random.ts';
 import { DataPartitionState } from '../groups/data-partition-state.ts';
 import { addressMatcher } from '../routing/address-matcher.ts';

@@ -1,5 +1,5 @@
 import { limits } from '../../../proto/limits.ts';
-import type { IMessage, IRetainedBlock } from '../../../proto/log/log-messages.ts';
+import type { IMessage, IRetainedBlock } from '../../../proto/log/protobuf-types.ts';
 import { findBlock } from '../../../proto/shared/binary-search.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { anyLevels, type Levels, oneLevel, withoutPrivatePrefix } from '../routing/topic-filter.ts';

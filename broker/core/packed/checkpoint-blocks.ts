@@ -1,4 +1,4 @@
-import type { IOrderBlock } from '../../../proto/log/log-messages.ts';
+import type { IOrderBlock } from '../../../proto/log/protobuf-types.ts';
 import { type BlockObserver, TableBlock } from './sorted-table.ts';
 
 /**

@@ -1,10 +1,10 @@
 // Copies definitions from the catalog into a partition's log, and seals queues before they are
 // deleted as empty.
-import type { DefinitionChange } from '../catalog/definition-changes.ts';
+import type { DefinitionChange } from '../catalog/partition-definition-updates.ts';
 import { encodeDefinition } from '../groups/group-definition.ts';
 import { encodeTopicDefinition } from '../topics/topic-stream.ts';
 import type { LeaderContext } from './leader-context.ts';
-import type { InputOf } from './partition-input.ts';
+import type { InputOf } from './input-and-effect-types.ts';
 import type { ScheduleRunner } from './schedule-runner.ts';
 
 /**

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { IEntry } from '../../../proto/log/log-messages.ts';
+import type { IEntry } from '../../../proto/log/protobuf-types.ts';
 import { OneQueueLeader } from './test/one-queue-leader.ts';
 import { applyOne } from './test/test-leader.ts';
 

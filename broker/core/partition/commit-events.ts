@@ -9,7 +9,7 @@ import type {
   IReturned,
   IReturnedMessage,
   ISettled,
-} from '../../../proto/log/log-messages.ts';
+} from '../../../proto/log/protobuf-types.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { LeaderContext } from './leader-context.ts';
 

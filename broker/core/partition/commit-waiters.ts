@@ -1,5 +1,5 @@
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
-import type { EffectOf, ReplyValue } from './partition-input.ts';
+import type { EffectOf, ReplyValue } from './input-and-effect-types.ts';
 
 interface Pending {
   readonly offset: number;

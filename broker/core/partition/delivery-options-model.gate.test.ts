@@ -7,7 +7,7 @@ import { NaivePartition } from '../../test/simulation/models/naive-partition.ts'
 import { countsOf, find, isBlocked, isLive } from '../../test/simulation/models/naive-queue.ts';
 import { Random } from '../../test/simulation/random.ts';
 import type { LeaseGrant } from '../dispatch/leases/lease.ts';
-import type { SettleAction } from './partition-input.ts';
+import type { SettleAction } from './input-and-effect-types.ts';
 import { OneQueueLeader } from './test/one-queue-leader.ts';
 
 const perSecond = 4;

@@ -1,5 +1,5 @@
 // Runs the steps of a leader's dispatchers, and performs the actions that they return.
-import { type IMessage, Outcome } from '../../../proto/log/log-messages.ts';
+import { type IMessage, Outcome } from '../../../proto/log/protobuf-types.ts';
 import { scanLimit } from '../dispatch/backlog-reader.ts';
 import type { DispatchAction } from '../dispatch/dispatch-context.ts';
 import type { ExpiryScan } from '../dispatch/expiry-scan.ts';
@@ -8,7 +8,7 @@ import type { LeaseGrant, WaitingConsumer } from '../dispatch/leases/lease.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { LeaderContext } from './leader-context.ts';
 import { LeaderPart } from './leader-part.ts';
-import type { InputOf } from './partition-input.ts';
+import type { InputOf } from './input-and-effect-types.ts';
 
 /** Wakes the dispatcher of a group when a commit may have given it something to deliver. */
 export class DispatchRunner extends LeaderPart {

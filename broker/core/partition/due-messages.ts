@@ -3,14 +3,14 @@ import type {
   IFilledMessage,
   IMessage,
   IReturnedMessage,
-} from '../../../proto/log/log-messages.ts';
+} from '../../../proto/log/protobuf-types.ts';
 import { DueHeap } from '../dispatch/due-heap.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { StateRow } from '../groups/message-state-table.ts';
 import { sortPositions } from '../packed/sorted-table.ts';
-import { isScheduled, postponedFrom } from '../postpone/postponed-messages.ts';
+import { isScheduled, postponedFrom } from '../postpone/postponed-state-lookups.ts';
 import { LeaderPart } from './leader-part.ts';
-import type { InputOf } from './partition-input.ts';
+import type { InputOf } from './input-and-effect-types.ts';
 
 /**
  * The delay before trying again to make due messages ready while an uncommitted operation blocks

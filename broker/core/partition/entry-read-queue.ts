@@ -1,5 +1,5 @@
-import { Entry, type IEntry } from '../../../proto/log/log-messages.ts';
-import type { InputOf } from './partition-input.ts';
+import { Entry, type IEntry } from '../../../proto/log/protobuf-types.ts';
+import type { InputOf } from './input-and-effect-types.ts';
 
 export interface EntryRead<T> {
   /** The offsets of the entries, ascending. There must be at least one. */

@@ -18,7 +18,7 @@
 import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { CommitWaiters } from './commit-waiters.ts';
-import type { InputOf } from './partition-input.ts';
+import type { InputOf } from './input-and-effect-types.ts';
 
 /** One reason why a group is locked. It names the messages that its entry takes from consumers. */
 interface Hold {

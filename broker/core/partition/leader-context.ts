@@ -7,10 +7,10 @@ import {
   type ISenderRule,
   type ISettled,
   Outcome,
-} from '../../../proto/log/log-messages.ts';
+} from '../../../proto/log/protobuf-types.ts';
 import { type WorkerIdentity, workerKey } from '../../../proto/shared/diagnosis/worker-name.ts';
 import { AttemptHistory } from '../diagnosis/attempts/attempt-history.ts';
-import { JobsOnHold } from '../diagnosis/attempts/held-jobs.ts';
+import { JobsOnHold } from '../diagnosis/attempts/jobs-on-hold.ts';
 import { PartitionTimings } from '../diagnosis/trends/group-timings.ts';
 import { DeadlineBuckets } from '../dispatch/deadline-buckets.ts';
 import type { DispatchContext } from '../dispatch/dispatch-context.ts';
@@ -28,14 +28,14 @@ import { RateLimits } from '../dispatch/limits/rate-limits.ts';
 import type { DataPartitionState } from '../groups/data-partition-state.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
-import type { AdmissionGate } from '../postpone/admission-gate.ts';
+import type { AdmissionGate } from '../postpone/staged-delivery-gate.ts';
 import type { RuleMatchRequest } from '../postpone/rule-match-request.ts';
 import { CommitWaiters } from './commit-waiters.ts';
 import { EntryReadQueue } from './entry-read-queue.ts';
 import { GroupLocks } from './group-locks.ts';
 import { FailureStreaks } from './leases/failure-streaks.ts';
 import { BacklogLimits } from './overflow/backlog-limits.ts';
-import type { PartitionEffect, ReadRequester, ReplyValue } from './partition-input.ts';
+import type { PartitionEffect, ReadRequester, ReplyValue } from './input-and-effect-types.ts';
 import { DebounceDeadlines } from './publish/debounce-deadlines.ts';
 import {
   expiredEntry,

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type ISettled, Outcome } from '../../../proto/log/log-messages.ts';
+import { type ISettled, Outcome } from '../../../proto/log/protobuf-types.ts';
 import { NaivePartition } from '../../test/simulation/models/naive-partition.ts';
 import {
   countsOf,
@@ -10,12 +10,12 @@ import {
   type NaiveMessage,
   type NaiveQueue,
 } from '../../test/simulation/models/naive-queue.ts';
-import type { DefinitionChange } from '../catalog/definition-changes.ts';
+import type { DefinitionChange } from '../catalog/partition-definition-updates.ts';
 import type { LeaseGrant } from '../dispatch/leases/lease.ts';
 import type { LeaseClaim } from '../dispatch/leases/lease-token.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { defaultGroupOptions, type GroupOptions } from '../groups/group-options.ts';
-import type { ProducerIdentity, SettleAction, SettleOutcome } from './partition-input.ts';
+import type { ProducerIdentity, SettleAction, SettleOutcome } from './input-and-effect-types.ts';
 import { applyOne, TestLeader } from './test/test-leader.ts';
 
 /*

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { ReplyValue } from './partition-input.ts';
+import type { ReplyValue } from './input-and-effect-types.ts';
 import { OneQueueLeader } from './test/one-queue-leader.ts';
 import { applyOne } from './test/test-leader.ts';
 

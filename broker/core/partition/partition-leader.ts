@@ -48,7 +48,7 @@ import type {
   PartitionEffect,
   PartitionInput,
   PlannedLeaderChange,
-} from './partition-input.ts';
+} from './input-and-effect-types.ts';
 import { PublishHandler } from './publish/publish-handler.ts';
 import { ReceiveHandler } from './receive-handler.ts';
 import { ScheduleRunner } from './schedule-runner.ts';

@@ -7,7 +7,7 @@ import type { Stager } from '../postpone/postponed-message-stager.ts';
 import { endEmptyReceive, runDispatcher } from './dispatch-runner.ts';
 import type { LeaderContext } from './leader-context.ts';
 import { LeaderPart } from './leader-part.ts';
-import type { InputOf } from './partition-input.ts';
+import type { InputOf } from './input-and-effect-types.ts';
 
 /**
  * The longest time for which a wait is extended while delivery reads past the matches of a rule of

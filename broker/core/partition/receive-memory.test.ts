@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { MemoryReservation } from '../dispatch/leases/lease.ts';
-import type { InputOf } from './partition-input.ts';
+import type { InputOf } from './input-and-effect-types.ts';
 import { OneQueueLeader } from './test/one-queue-leader.ts';
 
 const large = { size: 200_000 };

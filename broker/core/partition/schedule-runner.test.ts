@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Message } from '../../../proto/log/log-messages.ts';
+import { Message } from '../../../proto/log/protobuf-types.ts';
 import { decodeDefinition } from '../groups/group-definition.ts';
 import { planRun } from '../schedules/plan-run.ts';
 import { type ScheduleRecord, scheduleOf } from '../schedules/schedule-record.ts';

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { ReplyValue } from './partition-input.ts';
+import type { ReplyValue } from './input-and-effect-types.ts';
 import { OneQueueLeader } from './test/one-queue-leader.ts';
 
 /** Seals the queue. Its definitions have the catalog offsets 1, 2 and so on. */

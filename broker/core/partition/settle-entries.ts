@@ -1,9 +1,9 @@
 import { limits } from '../../../proto/limits.ts';
-import { type IEntry, Outcome } from '../../../proto/log/log-messages.ts';
+import { type IEntry, Outcome } from '../../../proto/log/protobuf-types.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import type { EndingMessage, Lease } from '../dispatch/leases/lease.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import type { MessageResult } from './partition-input.ts';
+import type { MessageResult } from './input-and-effect-types.ts';
 
 /** A failed delivery. The message is requeued or becomes a dead letter. */
 export interface FailedLease {

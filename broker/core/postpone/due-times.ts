@@ -1,5 +1,5 @@
 // The due time of a match is the latest time at which it becomes ready.
-import { undatedAt } from '../../../proto/shared/postponement.ts';
+import { undatedAt } from '../../../proto/shared/merge-postpone-rules.ts';
 import { parseRatePerSecond } from '../../../proto/shared/text/parse-rate.ts';
 import { hasConditions, type PostponeRule } from './postpone-rule.ts';
 
@@ -9,7 +9,7 @@ export const postponedShare = 0.5;
 const slotShare = 0.9;
 
 /**
- * The middle between now and a message's expiry. Unlike the half life (`limits/holds.ts`), it
+ * The middle between now and a message's expiry. Unlike the half life (`limits/worker-requested-holds.ts`), it
  * counts from now, so an old message can still wait.
  */
 export const halfwayToExpiry = (deadline: number, now: number): number =>

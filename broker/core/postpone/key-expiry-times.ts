@@ -2,7 +2,7 @@ import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { StateRow } from '../groups/message-state-table.ts';
 import type { OrderedMessage } from '../groups/order/delivery-lane.ts';
 import { SortedTable, type TableRow } from '../packed/sorted-table.ts';
-import { postponedAt } from './postponed-messages.ts';
+import { postponedAt } from './postponed-state-lookups.ts';
 
 /** The rows of finished messages that may stay in any case. */
 const spareRows = 1_000;

@@ -1,4 +1,4 @@
-import { Entry } from '../../../proto/log/log-messages.ts';
+import { Entry } from '../../../proto/log/protobuf-types.ts';
 import type { Steps } from '../../../proto/shared/stepwise-work.ts';
 import type { ReadRow } from '../dispatch/decode-picked-messages.ts';
 import { messageSize } from '../groups/data-partition-state.ts';

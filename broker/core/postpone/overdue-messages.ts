@@ -4,7 +4,7 @@
 // one deadline: 3,000 jobs at 4/s need 12.5 of their 15 minutes. So a rule with conditions also
 // frees a message once the workers could not finish it and the newer ones that expire, in the time
 // that it has left. A timed rule never does, because its messages must not run.
-import { undatedAt } from '../../../proto/shared/postponement.ts';
+import { undatedAt } from '../../../proto/shared/merge-postpone-rules.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { parseRate } from '../../../proto/shared/text/parse-rate.ts';
 import type { Lease } from '../dispatch/leases/lease.ts';

@@ -1,4 +1,4 @@
-import type { IPostponeRule } from '../../../proto/log/log-messages.ts';
+import type { IPostponeRule } from '../../../proto/log/protobuf-types.ts';
 
 /**
  * How the matches of a rule come back.

@@ -1,6 +1,6 @@
 import { limits } from '../../../proto/limits.ts';
-import { Entry, type IFilledMessage, type IMessage } from '../../../proto/log/log-messages.ts';
-import { undatedAt } from '../../../proto/shared/postponement.ts';
+import { Entry, type IFilledMessage, type IMessage } from '../../../proto/log/protobuf-types.ts';
+import { undatedAt } from '../../../proto/shared/merge-postpone-rules.ts';
 import { scanLimit } from '../dispatch/backlog-reader.ts';
 import type { ReadRow } from '../dispatch/decode-picked-messages.ts';
 import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
@@ -8,14 +8,14 @@ import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { DueMessages } from '../partition/due-messages.ts';
 import type { LeaderContext } from '../partition/leader-context.ts';
 import { LeaderPart } from '../partition/leader-part.ts';
-import type { InputOf } from '../partition/partition-input.ts';
+import type { InputOf } from '../partition/input-and-effect-types.ts';
 import type { PostponedMessage } from '../partition/settle-entries.ts';
 import { dueTimeUnder, SlotAllocator } from './due-times.ts';
 import { KeyExpiryTimes, mayHaveJoinedLate } from './key-expiry-times.ts';
 import { followsTtl, hasConditions, type PostponeRule } from './postpone-rule.ts';
 import type { Stager } from './postponed-message-stager.ts';
-import { postponedAt, ruleById } from './postponed-messages.ts';
-import { RuleChangeWriter } from './rule-changes.ts';
+import { postponedAt, ruleById } from './postponed-state-lookups.ts';
+import { RuleChangeWriter } from './rule-change-writer.ts';
 import {
   type CheckedMessage,
   hasWaited,
@@ -75,7 +75,7 @@ class RunningRule {
  * 2. Staging (`postponed-message-stager.ts`). A postponed message is a scheduled one with a flag,
  *    and only an entry can bring it back. No receive should wait for that, so the next few hundred
  *    are staged.
- * 3. The gate (`postpone/admission-gate.ts`) lets a staged message through if the conditions are
+ * 3. The gate (`postpone/staged-delivery-gate.ts`) lets a staged message through if the conditions are
  *    met.
  *
  * A match also has a due time, so that it does not expire (`overdue-messages.ts`). A timed rule

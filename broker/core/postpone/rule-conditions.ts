@@ -1,5 +1,5 @@
 import { limits } from '../../../proto/limits.ts';
-import type { IRuleWindow } from '../../../proto/log/log-messages.ts';
+import type { IRuleWindow } from '../../../proto/log/protobuf-types.ts';
 import { parseRate } from '../../../proto/shared/text/parse-rate.ts';
 import type { LeaseTable } from '../dispatch/leases/lease-table.ts';
 import { type Rate, RateWindow } from '../dispatch/limits/rate-limits.ts';

@@ -2,7 +2,7 @@ import { BacklogReader } from '../dispatch/backlog-reader.ts';
 import type { DeliveryCandidate } from '../dispatch/next-offsets-buffer.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { OffsetIndex } from '../groups/offset-index.ts';
-import { postponedFrom } from './postponed-messages.ts';
+import { postponedFrom } from './postponed-state-lookups.ts';
 
 /**
  * Why a sweep runs. It begins with the messages that are postponed already.

@@ -1,4 +1,8 @@
-import { type IMessage, type IScheduleDefined, Message } from '../../../proto/log/log-messages.ts';
+import {
+  type IMessage,
+  type IScheduleDefined,
+  Message,
+} from '../../../proto/log/protobuf-types.ts';
 import { runHeaders } from '../../../proto/schedule-options.ts';
 import { type DefinitionIdentity, identityOf } from '../groups/group-definition.ts';
 

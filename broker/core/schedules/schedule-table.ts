@@ -1,4 +1,4 @@
-import type { IRun, IScheduleState } from '../../../proto/log/log-messages.ts';
+import type { IRun, IScheduleState } from '../../../proto/log/protobuf-types.ts';
 import { isSameTiming, type ScheduleRecord, scheduleOf } from './schedule-record.ts';
 
 /** The newest run of a schedule. It sent the message at `offset`, or was skipped for `reason`. */

@@ -3,7 +3,7 @@ import { exactSearchFeatureLevel, firstFeatureLevel } from '../../../proto/log/f
 import { causeIdOf } from '../../../proto/shared/diagnosis/error-pattern.ts';
 import { runAllSteps } from '../../../proto/shared/stepwise-work.ts';
 import { decimalOf } from '../../../proto/shared/text/decimal.ts';
-import { jobNameHeader } from '../../../proto/shared/text/job-name.ts';
+import { jobNameHeader } from '../../../proto/shared/text/job-name-header.ts';
 import { parseByteSize } from '../../../proto/shared/text/parse-size.ts';
 import { parseTimeOrAge } from '../../../proto/shared/text/parse-time.ts';
 import {

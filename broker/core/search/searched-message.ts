@@ -1,4 +1,4 @@
-import type { IMessage } from '../../../proto/log/log-messages.ts';
+import type { IMessage } from '../../../proto/log/protobuf-types.ts';
 import { deadHeaderPrefix } from '../../../proto/options.ts';
 import type { Steps } from '../../../proto/shared/stepwise-work.ts';
 

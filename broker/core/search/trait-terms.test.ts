@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { IMessage } from '../../../proto/log/log-messages.ts';
+import type { IMessage } from '../../../proto/log/protobuf-types.ts';
 import { jsonInString } from '../../../proto/shared/text/json/json-in-base64.ts';
 import {
   anyItem,

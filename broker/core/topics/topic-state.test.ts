@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type IEntry, Outcome } from '../../../proto/log/log-messages.ts';
+import { type IEntry, Outcome } from '../../../proto/log/protobuf-types.ts';
 import { DataPartitionState } from '../groups/data-partition-state.ts';
 
 const topics = ['orders', 'bills'];

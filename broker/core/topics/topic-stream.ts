@@ -1,4 +1,4 @@
-import { type ITopicDefined, TopicState } from '../../../proto/log/log-messages.ts';
+import { type ITopicDefined, TopicState } from '../../../proto/log/protobuf-types.ts';
 import {
   changeableTopicOptions,
   decodeOptions,

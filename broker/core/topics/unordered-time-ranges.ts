@@ -1,4 +1,4 @@
-import type { TopicState } from '../../../proto/log/log-messages.ts';
+import type { TopicState } from '../../../proto/log/protobuf-types.ts';
 
 type Stored = ReturnType<typeof TopicState.decode>['timeOrder'];
 

@@ -7,7 +7,7 @@ import Fastify, {
   type FastifyRequest,
   type HTTPMethods,
 } from 'fastify';
-import { identityHeader, identityText } from '../../../proto/http/broker-identity.ts';
+import { identityHeader, identityText } from '../../../proto/http/broker-identity-header.ts';
 import { limits } from '../../../proto/limits.ts';
 import { datedResponses } from '../address-and-tls-setup.ts';
 import type { ListenerContext } from '../listener.ts';
@@ -37,13 +37,13 @@ import {
 } from './request-middleware.ts';
 import { chartRoutes } from './routes/charts.ts';
 import { clusterRoutes } from './routes/cluster.ts';
-import { definitionRoutes } from './routes/definitions.ts';
+import { definitionRoutes } from './routes/get-definition.ts';
 import { diagnosisRoutes } from './routes/diagnosis.ts';
 import { grantAndTokenRoutes } from './routes/grants-and-tokens.ts';
 import { groupRoutes } from './routes/groups.ts';
 import { jobRoutes } from './routes/jobs.ts';
 import { feedRoutes } from './routes/live-feeds.ts';
-import { messageRoutes } from './routes/messages.ts';
+import { messageRoutes } from './routes/message-status.ts';
 import { monitoringRoutes } from './routes/monitoring.ts';
 import { mqttClientRoutes } from './routes/mqtt-clients.ts';
 import { queueRoutes } from './routes/queues.ts';
@@ -53,11 +53,11 @@ import { sendRoutes } from './routes/send.ts';
 import { subscriptionRoutes } from './routes/subscriptions.ts';
 import { topicRoutes } from './routes/topics.ts';
 import { updatePreviewRoutes } from './routes/update-previews.ts';
-import { userRoutes } from './routes/users.ts';
+import { userRoutes } from './routes/users-and-sessions.ts';
 import { SocketRegistry } from './socket/socket-upgrade.ts';
 import { EventStreamRegistry } from './sse/event-stream-registry.ts';
-import { FeedViewerLimiter } from './sse/feed-viewers.ts';
-import { staggerFirstRequests } from './stagger-first-requests.ts';
+import { FeedViewerLimiter } from './sse/feed-viewer-limiter.ts';
+import { staggerFirstRequests } from './stagger-schema-compilation.ts';
 import { limitResponses } from './unsent-responses.ts';
 
 type AppContext =

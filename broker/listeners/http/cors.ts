@@ -1,5 +1,5 @@
 import type { FastifyInstance } from 'fastify';
-import { identityHeader } from '../../../proto/http/broker-identity.ts';
+import { identityHeader } from '../../../proto/http/broker-identity-header.ts';
 
 const preflightHeaders = {
   'access-control-allow-methods': 'GET, POST, PUT, PATCH, DELETE',

@@ -8,7 +8,7 @@ import type {
 import { type Static, type TSchema, Type } from 'typebox';
 import { type ErrorCode, errorCatalogue } from '../../../proto/error-catalogue.ts';
 import { exactObject, QueueName, TopicName } from '../../../proto/http/common-schemas.ts';
-import type { Identity } from '../../auth/auth.ts';
+import type { Identity } from '../../auth/auth-interface.ts';
 import { apiExamples } from './openapi/api-examples.ts';
 import type { RestRoute, RouteContext } from './request-middleware.ts';
 

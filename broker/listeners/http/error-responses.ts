@@ -13,7 +13,7 @@ import { BrokerError } from '../../core/broker-error.ts';
 import { InvalidFields, issuesMax, type ValidationIssue } from '../../router/input-checks.ts';
 import type { ListenerContext } from '../listener.ts';
 import { thoroughValidator, type Validate } from './bodies/request-body.ts';
-import { countFailed } from './heartbeat-rate-limit.ts';
+import { countFailed } from './settle-call-rate-limit.ts';
 
 type Log = ListenerContext['log'];
 type Metrics = ListenerContext['metrics'];

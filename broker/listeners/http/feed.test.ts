@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { FeedQuery, FeedView } from '../../router/feed/feed-types.ts';
-import type { Router } from '../../router/router.ts';
+import type { Router } from '../../router/router-interface.ts';
 import type { AppResponse, Call } from '../../test/rig/http/call-app.ts';
 import { withBrokerEdge } from '../../test/rig/http/with-broker-edge.ts';
 import { alice, withHttpEdge } from '../../test/rig/http/with-http-edge.ts';

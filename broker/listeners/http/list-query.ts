@@ -1,7 +1,7 @@
 import type { ListSubscriptionsQuery } from '../../../proto/http/subscriptions.ts';
 import { limits } from '../../../proto/limits.ts';
 import { nameMatcher } from '../../../proto/shared/text/search/name-matcher.ts';
-import type { Identity } from '../../auth/auth.ts';
+import type { Identity } from '../../auth/auth-interface.ts';
 import { invalidField } from '../../router/input-checks.ts';
 import type { ListPage, ListRequest } from '../../router/lists/list-types.ts';
 import { withInstants } from './bodies/timestamps.ts';

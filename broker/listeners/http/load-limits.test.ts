@@ -5,7 +5,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
 import { MemoryBudget } from '../../core/memory/memory-budget.ts';
-import type { Router } from '../../router/router.ts';
+import type { Router } from '../../router/router-interface.ts';
 import {
   accessToken,
   alice,

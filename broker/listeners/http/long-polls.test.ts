@@ -5,7 +5,7 @@ import type {
   ReceiveRequest,
   SettleRequest,
 } from '../../router/messages/message-types.ts';
-import type { Router } from '../../router/router.ts';
+import type { Router } from '../../router/router-interface.ts';
 import { noLeader } from '../../router/test/change-leader-once.ts';
 import {
   accessToken,

@@ -2,10 +2,10 @@ import type { FastifyReply } from 'fastify';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { limits } from '../../../proto/limits.ts';
 import { HighChurnMap } from '../../../proto/shared/high-churn-map.ts';
-import type { Auth, Identity } from '../../auth/auth.ts';
+import type { Auth, Identity } from '../../auth/auth-interface.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { MemoryBudget } from '../../core/memory/memory-budget.ts';
-import type { Router } from '../../router/router.ts';
+import type { Router } from '../../router/router-interface.ts';
 
 /** The reason why a long-poll ended early: an error code, or that the client disconnected. */
 export type PollEndReason = ErrorCode | typeof clientGone;

@@ -2,7 +2,7 @@
 import type { FastifyRequest } from 'fastify';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { userPaths } from '../../../proto/http/paths.ts';
-import type { Identity } from '../../auth/auth.ts';
+import type { Identity } from '../../auth/auth-interface.ts';
 import type { CallOrigin, CallTarget } from '../../router/diagnosis/refused-program-tracker.ts';
 import type { ListenerContext } from '../listener.ts';
 import { bearerToken } from './request-middleware.ts';

@@ -3,15 +3,15 @@ import type { EventEmitter } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { FastifyInstance, FastifyReply, FastifyRequest, RouteOptions } from 'fastify';
 import { limits } from '../../../proto/limits.ts';
-import type { Auth, Identity } from '../../auth/auth.ts';
+import type { Auth, Identity } from '../../auth/auth-interface.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { auditedFields } from '../audited-fields.ts';
 import type { ListenerContext } from '../listener.ts';
-import { isSmallBody } from './heartbeat-rate-limit.ts';
+import { isSmallBody } from './settle-call-rate-limit.ts';
 import type { LongPolls } from './long-polls.ts';
-import type { ListenerClock } from './sse/event-stream.ts';
+import type { ListenerClock } from './sse/consumer-stream.ts';
 import type { EventStreamRegistry } from './sse/event-stream-registry.ts';
-import type { FeedViewerLimiter } from './sse/feed-viewers.ts';
+import type { FeedViewerLimiter } from './sse/feed-viewer-limiter.ts';
 
 const requestIdForm = /^[\x20-\x7e]{1,128}$/;
 

@@ -1,6 +1,6 @@
 import type { FastifyReply } from 'fastify';
 import { limits } from '../../../proto/limits.ts';
-import type { Identity } from '../../auth/auth.ts';
+import type { Identity } from '../../auth/auth-interface.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { disconnectSignalOf } from './disconnect-signal.ts';
 import type { RouteContext } from './request-middleware.ts';

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import type { Socket } from 'node:net';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { packedBatchType } from '../../../proto/calls/packed-batch.ts';
+import { packedBatchType } from '../../../proto/calls/packed-batch-media-types.ts';
 import { AdaptiveTimeoutConnectors } from '../../../tui/client/connections/adaptive-timeout-connectors.ts';
 import { upgradeToWebSocket } from '../../../tui/client/connections/websocket-upgrade.ts';
 import { BrokerError } from '../../core/broker-error.ts';

@@ -1,6 +1,6 @@
 import { sumOf } from '../../../proto/shared/sum.ts';
 import type { MessageToSend } from '../../router/messages/message-types.ts';
-import type { Router } from '../../router/router.ts';
+import type { Router } from '../../router/router-interface.ts';
 
 /** The heap that a message takes beside its payload and headers, roughly. */
 const messageBytes = 300;

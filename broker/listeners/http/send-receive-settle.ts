@@ -3,16 +3,16 @@
 // and quotas.
 
 import type * as schemas from '../../../proto/http/messages.ts';
-import type { Identity } from '../../auth/auth.ts';
+import type { Identity } from '../../auth/auth-interface.ts';
 import type { CallOrigin } from '../../router/diagnosis/refused-program-tracker.ts';
-import { GroupConsumer, leasesOf } from '../../router/groups/group-consumer.ts';
+import { GroupConsumer, leasesOf } from '../../router/groups/in-broker-consumer.ts';
 import { checkSendIdentity, checkSettle } from '../../router/input-checks.ts';
 import type {
   SendResult,
   SettleRequest,
   SettleResult,
 } from '../../router/messages/message-types.ts';
-import type { Reservation } from '../../runtime/blocking-budget.ts';
+import type { Reservation } from '../../runtime/blocking-memory-budget.ts';
 import { deliveriesJson, packDeliveries } from './bodies/message-json.ts';
 import {
   type BatchContext,
@@ -23,7 +23,7 @@ import {
 import { toReceiptRuns } from './bodies/packed-batch.ts';
 import { withInstants } from './bodies/timestamps.ts';
 import { RefusedCall } from './error-responses.ts';
-import { countIfStale, countUnlessHeartbeat } from './heartbeat-rate-limit.ts';
+import { countIfStale, countUnlessHeartbeat } from './settle-call-rate-limit.ts';
 import type { RouteContext } from './request-middleware.ts';
 import { sendWhenAdmitted } from './send-admission.ts';
 import { tickToBuild } from './unsent-responses.ts';

@@ -7,7 +7,7 @@ import type {
   SendRefusal,
   SendResult,
 } from '../../router/messages/message-types.ts';
-import type { Router } from '../../router/router.ts';
+import type { Router } from '../../router/router-interface.ts';
 import { alice, withHttpEdge } from '../../test/rig/http/with-http-edge.ts';
 
 const path = '/v1/queues/orders/messages';

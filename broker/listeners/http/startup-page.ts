@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer, type RequestListener } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
 import { errorCatalogue } from '../../../proto/error-catalogue.ts';
-import { identityHeader, identityText } from '../../../proto/http/broker-identity.ts';
+import { identityHeader, identityText } from '../../../proto/http/broker-identity-header.ts';
 import {
   datedResponses,
   readServerTls,

@@ -6,7 +6,7 @@ import type {
   BlockingMemoryBudget,
   Reservation,
   ResponseReader,
-} from '../../runtime/blocking-budget.ts';
+} from '../../runtime/blocking-memory-budget.ts';
 import { SlowReaderDetector } from '../slow-reader-detector.ts';
 import type { PayerOf } from './pipelined-requests.ts';
 

@@ -8,7 +8,7 @@ import type { ConnectionFacts } from '../../router/mqtt/client-types.ts';
 import { systemAfter, withinTime } from '../../runtime/time/clock.ts';
 import { AckStallDetector } from './ack-stall-detector.ts';
 import { bridgeStateName } from './bridge-connection-states.ts';
-import type { ClientState } from './client-state.ts';
+import type { ClientState } from './client-state-types.ts';
 import { ClientStats } from './client-stats.ts';
 import type { ConnectionHandler, MqttConnection } from './connection.ts';
 import { IncomingPublishes } from './incoming-publishes.ts';

@@ -1,8 +1,8 @@
 import { BrokerError } from '../../core/broker-error.ts';
 import type { SendResult } from '../../router/messages/message-types.ts';
-import type { MqttMessage, MqttResult } from '../../router/mqtt/mqtt-topics.ts';
+import type { MqttMessage, MqttResult } from '../../router/mqtt/mqtt-topic-service.ts';
 import { type BridgeConnectionStates, bridgeStateName } from './bridge-connection-states.ts';
-import type { ClientState } from './client-state.ts';
+import type { ClientState } from './client-state-types.ts';
 import { toStored } from './message-conversion.ts';
 import { toMqttError } from './mqtt-context.ts';
 import { heapBytes, messageOverheadBytes, mqttLimits } from './mqtt-limits.ts';

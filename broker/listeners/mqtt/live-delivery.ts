@@ -2,7 +2,7 @@ import { sumOf } from '../../../proto/shared/sum.ts';
 import { firstLevel } from '../../../proto/shared/text/topics/mqtt-names.ts';
 import { FilterTrie } from '../../core/routing/filter-trie.ts';
 import { anyLevels, oneLevel } from '../../core/routing/topic-filter.ts';
-import type { LiveMessage, LiveReader } from '../../router/mqtt/mqtt-topics.ts';
+import type { LiveMessage, LiveReader } from '../../router/mqtt/mqtt-topic-service.ts';
 import { BridgeConnectionStates } from './bridge-connection-states.ts';
 import {
   type FilterSubscription,

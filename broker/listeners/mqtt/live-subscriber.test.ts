@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { MqttCounts } from '../../metrics/mqtt-counts.ts';
-import type { LiveMessage, LiveReader } from '../../router/mqtt/mqtt-topics.ts';
+import type { LiveMessage, LiveReader } from '../../router/mqtt/mqtt-topic-service.ts';
 import { NodeMemory } from '../../runtime/node-memory.ts';
 import { ClientStats } from './client-stats.ts';
 import { LiveSubscriber } from './live-subscriber.ts';

@@ -3,8 +3,8 @@ import {
   topicOfMqttFilter,
   topicOfName,
 } from '../../../proto/shared/text/topics/mqtt-names.ts';
-import type { LiveMessage, LiveReader } from '../../router/mqtt/mqtt-topics.ts';
-import type { ClientState } from './client-state.ts';
+import type { LiveMessage, LiveReader } from '../../router/mqtt/mqtt-topic-service.ts';
+import type { ClientState } from './client-state-types.ts';
 import { type LogPosition, Publication, type ReceiverFields } from './message-conversion.ts';
 import { revivedError } from './mqtt-context.ts';
 import { mqttLimits } from './mqtt-limits.ts';

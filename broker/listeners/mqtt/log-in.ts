@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
-import { nodeUri } from '../../../proto/shared/text/node-uri.ts';
+import { nodeUri } from '../../../proto/shared/text/node-certificate-uri.ts';
 import type { LoggedInConnection as Login } from '../../auth/create-auth.ts';
 import type { MqttConnection, RemoteEnd } from './connection.ts';
 import type { MqttContext } from './mqtt-context.ts';

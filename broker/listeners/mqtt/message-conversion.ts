@@ -5,7 +5,7 @@ import { limits } from '../../../proto/limits.ts';
 import { nameOfAddress } from '../../../proto/shared/text/topics/mqtt-names.ts';
 import { contentProblem } from '../../router/input-checks.ts';
 import type { StoredMessage } from '../../router/messages/message-types.ts';
-import type { LiveMessage, MqttMessage } from '../../router/mqtt/mqtt-topics.ts';
+import type { LiveMessage, MqttMessage } from '../../router/mqtt/mqtt-topic-service.ts';
 import { largePayloadBytes } from '../zero-copy-payloads.ts';
 import { smallBytes } from './outgoing-memory.ts';
 import { isTopicName } from './packets/decode.ts';

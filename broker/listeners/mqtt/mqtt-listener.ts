@@ -15,7 +15,7 @@ import {
   toListenError,
 } from '../address-and-tls-setup.ts';
 import type { ListenerContext, OpenListener } from '../listener.ts';
-import { createPingResponder } from '../ping-responder.ts';
+import { createPingResponder } from '../web-socket-ping-responder.ts';
 import type { MqttTransport, RemoteEnd } from './connection.ts';
 import { certifiedUserOf } from './log-in.ts';
 import { mqttLimits } from './mqtt-limits.ts';

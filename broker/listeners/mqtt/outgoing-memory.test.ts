@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { BlockingMemoryBudget } from '../../runtime/blocking-budget.ts';
+import { BlockingMemoryBudget } from '../../runtime/blocking-memory-budget.ts';
 import { systemAfter } from '../../runtime/time/clock.ts';
 import { OutgoingMemory } from './outgoing-memory.ts';
 

@@ -1,5 +1,5 @@
 import type { BudgetReservation, MemoryBudget } from '../../core/memory/memory-budget.ts';
-import type { BlockingMemoryBudget } from '../../runtime/blocking-budget.ts';
+import type { BlockingMemoryBudget } from '../../runtime/blocking-memory-budget.ts';
 import type { ClientStats } from './client-stats.ts';
 import { heapBytes } from './mqtt-limits.ts';
 

@@ -4,7 +4,7 @@ import { limits } from '../../../proto/limits.ts';
 import type { RefusalReason } from '../../../proto/shared/diagnosis/client-advice.ts';
 import { asClause, oneSentence } from '../../../proto/shared/diagnosis/client-causes.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { ClientState } from './client-state.ts';
+import type { ClientState } from './client-state-types.ts';
 import type { MqttError, ReasonName } from './packets/packet.ts';
 
 const dropReasons: Partial<Record<ReasonName, RefusalReason>> = {

@@ -1,10 +1,10 @@
 import { limits } from '../../../proto/limits.ts';
 import { HighChurnMap } from '../../../proto/shared/high-churn-map.ts';
-import { GroupConsumer } from '../../router/groups/group-consumer.ts';
+import { GroupConsumer } from '../../router/groups/in-broker-consumer.ts';
 import type { Delivery, SettleRequest } from '../../router/messages/message-types.ts';
 import type { SharedSubscription } from '../../router/mqtt/shared-subscriptions.ts';
 import { sleepOn, systemAfter } from '../../runtime/time/clock.ts';
-import type { ClientState } from './client-state.ts';
+import type { ClientState } from './client-state-types.ts';
 import { type FilterOptions, receiverFieldsOf } from './live-subscriber.ts';
 import { Publication } from './message-conversion.ts';
 import { toMqttError } from './mqtt-context.ts';

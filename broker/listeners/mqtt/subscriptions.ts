@@ -2,8 +2,8 @@ import { matchesMqttFilter, parseShare } from '../../../proto/shared/text/topics
 import { BrokerError } from '../../core/broker-error.ts';
 import { filterBytes } from '../../core/routing/filter-trie.ts';
 import { canonicalFiltersOf } from '../../core/routing/topic-filter.ts';
-import type { Positions } from '../../router/mqtt/mqtt-topics.ts';
-import type { ClientState } from './client-state.ts';
+import type { Positions } from '../../router/mqtt/mqtt-topic-service.ts';
+import type { ClientState } from './client-state-types.ts';
 import type { LiveDelivery } from './live-delivery.ts';
 import {
   type FilterOptions,

@@ -1,8 +1,8 @@
-import type { Identity } from '../../auth/auth.ts';
+import type { Identity } from '../../auth/auth-interface.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { GroupKind } from '../../core/catalog/catalog-record.ts';
-import type { QueueDefinition } from '../../router/groups/queue-definitions.ts';
-import type { Reservation } from '../../runtime/blocking-budget.ts';
+import type { QueueDefinition } from '../../router/groups/queue-definition-reader.ts';
+import type { Reservation } from '../../runtime/blocking-memory-budget.ts';
 import type { ListenerContext } from '../listener.ts';
 import { RequestFields } from './decode-request.ts';
 import type { SqsResult } from './encode-response.ts';

@@ -1,16 +1,16 @@
 import fc from 'fast-check';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
-import { Message } from '../../../proto/log/log-messages.ts';
+import { Message } from '../../../proto/log/protobuf-types.ts';
 import type { PeerMessage } from '../../core/cluster/replica/peer-message.ts';
-import type { RowBatch } from '../../core/log/row-batch.ts';
+import type { RowBatch } from '../../core/log/columnar-entry-batch.ts';
 import type {
   PublishMessage,
   RefusedOutcome,
   SettleAction,
-} from '../../core/partition/partition-input.ts';
-import type { PeerCall } from '../../runtime/membership/peer-network.ts';
+} from '../../core/partition/input-and-effect-types.ts';
+import type { PeerCall } from '../../runtime/membership/peer-network-types.ts';
 import type { PeerReply } from '../../runtime/membership/peer-reply.ts';
-import type { PartitionQuery } from '../../runtime/queries/partition-query.ts';
+import type { PartitionQuery } from '../../runtime/queries/partition-query-types.ts';
 import type { SnapshotChunk } from '../../runtime/store/snapshot.ts';
 
 /** Random offsets and counts, small and large. */

@@ -1,13 +1,13 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { IMessage } from '../../../proto/log/log-messages.ts';
+import type { IMessage } from '../../../proto/log/protobuf-types.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import {
   type PeerCall,
   type PeerHandlers,
   type PeerNetwork,
   PeerUnreachable,
-} from '../../runtime/membership/peer-network.ts';
+} from '../../runtime/membership/peer-network-types.ts';
 import type { SnapshotChunk } from '../../runtime/store/snapshot.ts';
 
 export interface ContractNode {

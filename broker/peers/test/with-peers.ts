@@ -1,4 +1,4 @@
-import type { PeerHandlers } from '../../runtime/membership/peer-network.ts';
+import type { PeerHandlers } from '../../runtime/membership/peer-network-types.ts';
 import type { After } from '../../runtime/time/clock.ts';
 import { NodeClock } from '../../runtime/time/node-clock.ts';
 import { FaultProxy } from '../../test/rig/network/with-proxy.ts';

@@ -1,7 +1,7 @@
 import { type ClusterSettings, ClusterSettingsPatch } from '../../../proto/http/cluster.ts';
 import { limits } from '../../../proto/limits.ts';
 import { moreReplicasFeatureLevel } from '../../../proto/log/feature-level.ts';
-import { tooFewNodesText } from '../../../proto/shared/replication-factor.ts';
+import { tooFewNodesText } from '../../../proto/shared/replication-factor-rules.ts';
 import { type Actor, requireAllowed } from '../../core/catalog/access/authorize.ts';
 import { isVisibleTo, withTopicPrivacy } from '../../core/catalog/access/resource-access.ts';
 import type { CatalogService, ResourceKind } from '../catalog-service.ts';

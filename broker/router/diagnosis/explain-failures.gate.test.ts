@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { sqsGivenBack } from '../../../proto/shared/diagnosis/sqs-workers.ts';
+import { sqsGivenBack } from '../../../proto/shared/diagnosis/sqs-worker-text.ts';
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { type RuntimeRig, TestClock, withRuntime } from '../../runtime/test/with-runtime.ts';

@@ -3,7 +3,7 @@
 import {
   type FailureCause,
   listedCausesMax,
-} from '../../../proto/shared/diagnosis/comparison/failure-causes.ts';
+} from '../../../proto/shared/diagnosis/comparison/failure-cause-types.ts';
 import {
   failureCauses,
   isWaitReason,
@@ -17,7 +17,7 @@ import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import {
   withDeadLetterTarget,
   withWorkerEvidence,
-} from '../../core/diagnosis/failures/attach-causes.ts';
+} from '../../core/diagnosis/failures/add-evidence-to-causes.ts';
 import { causeText } from '../../core/diagnosis/finding-text.ts';
 import {
   rewordStoredCulprits,
@@ -28,14 +28,14 @@ import {
   findingsIn,
   knowsLessOfCause,
   knowsLessOfWait,
-} from '../../core/diagnosis/incidents/stored-findings.ts';
+} from '../../core/diagnosis/incidents/merge-stored-findings.ts';
 import { isOpen, openIncident, type StoredIncident } from '../../core/groups/incident-records.ts';
-import type { GroupPart } from '../../runtime/queries/partition-query.ts';
+import type { GroupPart } from '../../runtime/queries/partition-query-types.ts';
 import { troubledGroupsQuery } from '../../runtime/queries/piggybacked-queries.ts';
 import type { LeaderSurvey } from '../lists/leader-survey.ts';
 import { askForAttempts, explainFailures } from './explain-failures.ts';
 import { explainWaits } from './explain-waits.ts';
-import { errorsOfGroup } from './group-errors.ts';
+import { errorsOfGroup } from './merge-error-counts.ts';
 
 /** A queue or subscription with the reports of its leaders, and the verdict on them. */
 export interface JudgedGroup {

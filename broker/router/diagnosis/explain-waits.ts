@@ -7,7 +7,7 @@ import { postponeRuleIn } from '../../../proto/shared/diagnosis/groups/postponed
 import type { Reason } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
-import { compareWaits } from '../../core/diagnosis/waits/compare-waits.ts';
+import { compareWaits } from '../../core/diagnosis/waits/find-wait-culprits.ts';
 import {
   asksForRuns,
   emptyQuestion,

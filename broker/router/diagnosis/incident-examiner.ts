@@ -20,7 +20,7 @@
 //    memory. Alerts rest on that, so a survey waits for no write and no inspection. The records
 //    follow when they can be written. That step also drops old records, and erases findings.
 // 2. An inspection compares the messages of one incident. It keeps each culprit that it cannot see
-//    any more (`stored-findings.ts`).
+//    any more (`merge-stored-findings.ts`).
 // 3. The records are part of the partition's state (`incident-records.ts`), so replicas and
 //    checkpoints have them. A new leader continues each lasting incident, and
 //    `stored-baseline-stats.ts` gives it the stats that it never saw. `explain-group.ts` responds
@@ -31,7 +31,7 @@
 
 import { limits } from '../../../proto/limits.ts';
 import { incidentsFeatureLevel } from '../../../proto/log/feature-level.ts';
-import type { FailureCause } from '../../../proto/shared/diagnosis/comparison/failure-causes.ts';
+import type { FailureCause } from '../../../proto/shared/diagnosis/comparison/failure-cause-types.ts';
 import { failuresQuietMs } from '../../../proto/shared/diagnosis/groups/failed-attempts.ts';
 import { changesIn } from '../../../proto/shared/diagnosis/groups/load-changes.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
@@ -39,19 +39,19 @@ import {
   cleanupChangesOf,
   fitToBudget,
   incidentChangesFor,
-} from '../../core/diagnosis/incidents/incident-rules.ts';
+} from '../../core/diagnosis/incidents/incident-storage-rules.ts';
 import {
   type IncidentKey,
   type Inspection,
   InspectionSchedule,
 } from '../../core/diagnosis/incidents/inspection-schedule.ts';
-import { metricOf } from '../../core/diagnosis/incidents/open-incidents.ts';
+import { metricOf } from '../../core/diagnosis/incidents/incident-lifecycle.ts';
 import {
   encodeFindings,
   encodeStats,
   findingsIn,
   mergeFindings,
-} from '../../core/diagnosis/incidents/stored-findings.ts';
+} from '../../core/diagnosis/incidents/merge-stored-findings.ts';
 import {
   changeOf,
   type IncidentChange,
@@ -59,7 +59,7 @@ import {
   openIncident,
   type StoredIncident,
 } from '../../core/groups/incident-records.ts';
-import type { ErrorCount } from '../../runtime/diagnosis/error-counts.ts';
+import type { ErrorCount } from '../../runtime/diagnosis/error-count-types.ts';
 import { TroubleTracker } from '../../runtime/diagnosis/trouble-tracker.ts';
 import type { QueueRunner } from '../../runtime/partition/partition-runner.ts';
 import { CpuMeter } from '../../runtime/queries/cpu-meter.ts';

@@ -25,7 +25,7 @@ import { type Actor, may } from '../../core/catalog/access/authorize.ts';
 import { isAllowed, isVisibleTo } from '../../core/catalog/access/resource-access.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import { openIncidentsIn } from '../../core/diagnosis/incidents/stored-baseline-stats.ts';
-import type { GroupPart } from '../../runtime/queries/partition-query.ts';
+import type { GroupPart } from '../../runtime/queries/partition-query-types.ts';
 import { troubledGroupsQuery } from '../../runtime/queries/piggybacked-queries.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
@@ -39,8 +39,8 @@ import { subjectOfError, subjectOfQuota, subjectOfReason } from './cause-heading
 import { subjectOfClients } from './client-causes.ts';
 import { explainFailures, mayCompare } from './explain-failures.ts';
 import { isReasonOf, type JudgedGroup } from './explain-group.ts';
-import { GroupAnnotations } from './finding-annotations.ts';
-import { errorsOfGroup, type GroupEffect } from './group-errors.ts';
+import { GroupAnnotations } from './finding-start-and-culprit.ts';
+import { errorsOfGroup, type GroupEffect } from './merge-error-counts.ts';
 import { retainedIncidents } from './list-incidents.ts';
 import { type NodeCause, nodeCauses } from './node-causes.ts';
 

@@ -5,7 +5,7 @@ import type {
   BrokerIncident,
   BrokerIncidents,
   Incident,
-} from '../../../proto/shared/diagnosis/incidents/incidents.ts';
+} from '../../../proto/shared/diagnosis/incidents/incident-types.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { isAllowed, isVisibleTo } from '../../core/catalog/access/resource-access.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
@@ -13,7 +13,7 @@ import {
   isExpired,
   mustBeErased,
   type RetentionContext,
-} from '../../core/diagnosis/incidents/incident-rules.ts';
+} from '../../core/diagnosis/incidents/incident-storage-rules.ts';
 import { incidentView } from '../../core/diagnosis/incidents/incident-view.ts';
 import {
   isListed,

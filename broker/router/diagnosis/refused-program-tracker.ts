@@ -19,9 +19,9 @@ import type { RefusedUser } from '../../core/catalog/catalog-record.ts';
 import type { CatalogService, ResourceKind } from '../catalog-service.ts';
 import type { MessageToSend, SendResult } from '../messages/message-types.ts';
 import { addressOf } from '../messages/send-messages.ts';
-import { namesakeOf } from '../mqtt/share-members.ts';
+import { namesakeOf } from '../mqtt/share-group-lookup.ts';
 import { missingPermissionText } from './client-causes.ts';
-import { SymptomTracker } from './symptom-tracker.ts';
+import { SymptomTracker } from './client-symptom-tracker.ts';
 
 /** The upper limit covers a supervisor that restarts a crashed worker every five minutes. */
 const lifetime = { minMs: 30_000, maxMs: 600_000, restartsFrom: refusalsMin };

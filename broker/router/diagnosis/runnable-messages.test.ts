@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { PostponeRequest } from '../../../proto/http/search-matches.ts';
-import type { GroupPart } from '../../runtime/queries/partition-query.ts';
+import type { GroupPart } from '../../runtime/queries/partition-query-types.ts';
 import { queueStats } from '../../runtime/stats/queue-stats.ts';
 import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';

@@ -8,12 +8,12 @@ import {
   incidentOf,
   needsChanges,
   troubleAfter,
-} from '../../core/diagnosis/incidents/open-incidents.ts';
+} from '../../core/diagnosis/incidents/incident-lifecycle.ts';
 import { openIncidentsIn } from '../../core/diagnosis/incidents/stored-baseline-stats.ts';
-import { healthReadsMax } from '../../runtime/diagnosis/oldest-messages.ts';
+import { healthReadsMax } from '../../runtime/diagnosis/oldest-message-cache.ts';
 import { TroubleTracker } from '../../runtime/diagnosis/trouble-tracker.ts';
 import type { QueueRunner } from '../../runtime/partition/partition-runner.ts';
-import type { GroupPart } from '../../runtime/queries/partition-query.ts';
+import type { GroupPart } from '../../runtime/queries/partition-query-types.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import type { LeaderSurvey } from '../lists/leader-survey.ts';
 import { askGroups, diagnosedHealth } from '../lists/resource-views.ts';

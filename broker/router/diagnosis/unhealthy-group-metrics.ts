@@ -2,7 +2,7 @@
 
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
-import { incidentOf } from '../../core/diagnosis/incidents/open-incidents.ts';
+import { incidentOf } from '../../core/diagnosis/incidents/incident-lifecycle.ts';
 import { TroubleTracker } from '../../runtime/diagnosis/trouble-tracker.ts';
 import {
   type QueueStats,

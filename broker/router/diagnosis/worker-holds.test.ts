@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { HoldScope } from '../../../proto/holds.ts';
+import type { HoldScope } from '../../../proto/nack-hold-types.ts';
 import { adviceOf } from '../../../proto/shared/diagnosis/advice.ts';
 import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
 import { ann, buildsOf, metricsOf, watcher } from '../test/troubled-queue.ts';

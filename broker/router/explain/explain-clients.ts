@@ -12,7 +12,7 @@ import { type Actor, may } from '../../core/catalog/access/authorize.ts';
 import { storedActor } from '../../core/catalog/access/resource-access.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import type { ClientCalls } from '../mqtt/client-types.ts';
-import type { MqttTopicService } from '../mqtt/mqtt-topics.ts';
+import type { MqttTopicService } from '../mqtt/mqtt-topic-service.ts';
 import {
   closeness,
   type DeliveryExplanation,
@@ -21,7 +21,7 @@ import {
   isMeantFor,
   matches,
   notDelivered,
-} from './delivery-explanation.ts';
+} from './filter-match-explanations.ts';
 
 export interface MqttSources {
   readonly clients: ClientCalls;

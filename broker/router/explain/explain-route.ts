@@ -18,7 +18,7 @@ import { isVisibleTo } from '../../core/catalog/access/resource-access.ts';
 import type { SubscriptionRecord } from '../../core/catalog/catalog-record.ts';
 import { FilterTrie } from '../../core/routing/filter-trie.ts';
 import { isAddress, oneLevel, withPrivatePrefix } from '../../core/routing/topic-filter.ts';
-import type { GroupPart, TopicPart } from '../../runtime/queries/partition-query.ts';
+import type { GroupPart, TopicPart } from '../../runtime/queries/partition-query-types.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import { LeaderSurvey } from '../lists/leader-survey.ts';
 import {
@@ -29,7 +29,7 @@ import {
   isMeantFor,
   matches,
   privateTopic,
-} from './delivery-explanation.ts';
+} from './filter-match-explanations.ts';
 import { explainClients, type MqttSources } from './explain-clients.ts';
 
 type Refusal = RouteExplanation['refusal'];

@@ -5,7 +5,7 @@ import type { CatalogService } from '../catalog-service.ts';
 import { plainActor } from '../partition-ports.ts';
 import type { FeedQuery, FeedView } from './feed-types.ts';
 import { type FeedNodes, gatherFeed } from './gather-feed.ts';
-import { pollFeed, recheckPermissions } from './poll-feed.ts';
+import { pollFeed, recheckPermissions } from './poll-local-partitions.ts';
 
 /** Reads feeds for the clients of this node, from all nodes of the cluster. */
 export class ClusterFeeds {

@@ -5,7 +5,7 @@ import { sqsIdOf } from '../../../proto/log/message-uuid.ts';
 import { partitionOfQueue } from '../../../proto/log/partition-hash.ts';
 import { recentDeadMs } from '../../../proto/shared/diagnosis/groups/failed-attempts.ts';
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
-import type { ReplyValue } from '../../core/partition/partition-input.ts';
+import type { ReplyValue } from '../../core/partition/input-and-effect-types.ts';
 import { backUp, type LogBackup, restore } from '../../runtime/test/log-backups.ts';
 import { type RuntimeRig, TestClock, withRuntime } from '../../runtime/test/with-runtime.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';

@@ -6,23 +6,27 @@
 // source, so the copies in the source's history are sent again. The target recognises those that it
 // has by their keys.
 import { jobOriginsFeatureLevel, termNonceFeatureLevel } from '../../../proto/log/feature-level.ts';
-import { Entry, type IMovedLetter } from '../../../proto/log/log-messages.ts';
+import { Entry, type IMovedLetter } from '../../../proto/log/protobuf-types.ts';
 import { sqsIdOf, toMessageUuid } from '../../../proto/log/message-uuid.ts';
 import { deadHeaderPrefix } from '../../../proto/options.ts';
 import { deadTargetOf } from '../../core/catalog/access/dead-letter-permissions.ts';
-import { jobOriginOf } from '../../core/dedup/moved-job-ids.ts';
-import { moveKeyPrefix, mustMoveAgain, needsDeadTo } from '../../core/groups/dead-letter-moves.ts';
+import { jobOriginOf } from '../../core/dedup/keep-id-across-moves.ts';
+import {
+  moveKeyPrefix,
+  mustMoveAgain,
+  needsDeadTo,
+} from '../../core/groups/dead-letter-move-rules.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import type { StateRow } from '../../core/groups/message-state-table.ts';
 import { historyStartOf } from '../../core/log/history-start.ts';
-import type { CopiedLetter } from '../../core/partition/partition-input.ts';
+import type { CopiedLetter } from '../../core/partition/input-and-effect-types.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import type { QueueRunner } from '../../runtime/partition/partition-runner.ts';
-import type { BrowsedRow, PageOf } from '../../runtime/queries/partition-query.ts';
+import type { BrowsedRow, PageOf } from '../../runtime/queries/partition-query-types.ts';
 import { readNonMessages, TimeSlicer } from '../../runtime/queries/time-sliced-reader.ts';
-import { requireJournalCapacity } from '../../runtime/store/journal.ts';
+import { requireJournalCapacity } from '../../runtime/store/group-commit-journal.ts';
 import type { CatalogService } from '../catalog-service.ts';
-import { checkDeadLetterTargets } from '../diagnosis/check-dead-letter-targets.ts';
+import { checkDeadLetterTargets } from '../diagnosis/detect-emptied-targets.ts';
 import { headersProblem } from '../input-checks.ts';
 import { messageOfRow, storedMessage } from '../messages/read-messages.ts';
 import { toEntry } from '../messages/send-messages.ts';

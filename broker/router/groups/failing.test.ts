@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
-import type { GroupPart } from '../../runtime/queries/partition-query.ts';
+import type { GroupPart } from '../../runtime/queries/partition-query-types.ts';
 import { type RuntimeRig, TestClock, withRuntime } from '../../runtime/test/with-runtime.ts';
 import { refusalOf } from '../../test/rig/refusal-of.ts';
 import { withNode } from '../../test/rig/with-node.ts';

@@ -15,7 +15,7 @@ import {
   takeBackFeatureLevel,
   untriedFeatureLevel,
 } from '../../../proto/log/feature-level.ts';
-import type { IEntry } from '../../../proto/log/log-messages.ts';
+import type { IEntry } from '../../../proto/log/protobuf-types.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { AccessAction, Actor } from '../../core/catalog/access/authorize.ts';
@@ -26,7 +26,7 @@ import {
   versionBumpEntry,
 } from '../../core/catalog/catalog-record.ts';
 import { formatLease, parseLease } from '../../core/dispatch/leases/lease-token.ts';
-import { retryBackoffMs } from '../../core/dispatch/retry-policy.ts';
+import { retryBackoffMs } from '../../core/dispatch/retry-backoff.ts';
 import type { GroupOptions as LoggedOptions } from '../../core/groups/group-options.ts';
 import type { SipKey } from '../../core/packed/sip-hash.ts';
 import type {
@@ -35,9 +35,9 @@ import type {
   SettleItem,
   SettleOutcome,
   TakeBackOutcome,
-} from '../../core/partition/partition-input.ts';
+} from '../../core/partition/input-and-effect-types.ts';
 import { parseMessageId } from '../../core/routing/message-id.ts';
-import type { Reservation } from '../../runtime/blocking-budget.ts';
+import type { Reservation } from '../../runtime/blocking-memory-budget.ts';
 import { sleepOn } from '../../runtime/time/clock.ts';
 import { type CatalogService, RoutingTarget } from '../catalog-service.ts';
 import { mayCompare } from '../diagnosis/explain-failures.ts';

@@ -1,8 +1,8 @@
 import type { RedriveResult, RetryRequest } from '../../../proto/http/messages.ts';
 import type { GroupOptions } from '../../../proto/options.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
-import type { TakeBackOutcome } from '../../core/partition/partition-input.ts';
-import type { Reservation } from '../../runtime/blocking-budget.ts';
+import type { TakeBackOutcome } from '../../core/partition/input-and-effect-types.ts';
+import type { Reservation } from '../../runtime/blocking-memory-budget.ts';
 import type { ListPage, ListRequest, SearchedPage } from '../lists/list-types.ts';
 import type {
   ConsumerView,

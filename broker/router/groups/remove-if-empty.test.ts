@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { IEntry } from '../../../proto/log/log-messages.ts';
+import type { IEntry } from '../../../proto/log/protobuf-types.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { FaultyStorage } from '../../runtime/test/faulty-storage.ts';
 import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';

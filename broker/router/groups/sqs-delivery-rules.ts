@@ -3,7 +3,7 @@
 
 import { limits } from '../../../proto/limits.ts';
 import { sqsRulesFeatureLevel } from '../../../proto/log/feature-level.ts';
-import { Entry } from '../../../proto/log/log-messages.ts';
+import { Entry } from '../../../proto/log/protobuf-types.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { sqsIgnoresMaxAttempts } from '../../core/catalog/access/dead-letter-permissions.ts';
@@ -11,7 +11,7 @@ import type { GroupKind, GroupRecord } from '../../core/catalog/catalog-record.t
 import { isNonceOf } from '../../core/dispatch/leases/lease-nonce.ts';
 import { type LeaseClaim, parseLease } from '../../core/dispatch/leases/lease-token.ts';
 import type { SipKey } from '../../core/packed/sip-hash.ts';
-import type { BrowsedRow } from '../../runtime/queries/partition-query.ts';
+import type { BrowsedRow } from '../../runtime/queries/partition-query-types.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
 import { leaseKeyOf } from './group-service.ts';

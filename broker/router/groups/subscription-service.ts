@@ -11,7 +11,7 @@ import type {
   SubscriptionStart as LoggedStart,
   SubscriptionRecord,
 } from '../../core/catalog/catalog-record.ts';
-import { backfillStartOf } from '../../core/catalog/definition-changes.ts';
+import { backfillStartOf } from '../../core/catalog/partition-definition-updates.ts';
 import { formatLevels, parseFilter, topicOfFilter } from '../../core/routing/topic-filter.ts';
 import type { NodeRuntime } from '../../runtime/node-runtime.ts';
 import type { CatalogService } from '../catalog-service.ts';
@@ -19,7 +19,7 @@ import type { ListPage, ListRequest } from '../lists/list-types.ts';
 import { listPage } from '../lists/resource-lister.ts';
 import { groupViews, sumFields } from '../lists/resource-views.ts';
 import type { SubscriptionStart, SubscriptionView } from '../lists/view-types.ts';
-import { brokerActor, membersInSessions, membersOf } from '../mqtt/share-members.ts';
+import { brokerActor, membersInSessions, membersOf } from '../mqtt/share-group-lookup.ts';
 import { changeOptions } from '../option-changes.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
 import type { AutomaticTopics } from '../topics/automatic-topics.ts';

@@ -3,7 +3,7 @@ import {
   type GroupHealth,
   healthOf,
   type Symptoms,
-} from '../../../proto/shared/diagnosis/groups/group-health.ts';
+} from '../../../proto/shared/diagnosis/groups/health-facts.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import type {
@@ -12,7 +12,7 @@ import type {
   QueryResultOf,
   TrafficPart,
   TrafficSpan,
-} from '../../runtime/queries/partition-query.ts';
+} from '../../runtime/queries/partition-query-types.ts';
 import { TimeSlicer } from '../../runtime/queries/time-sliced-reader.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
 import type { CatalogService } from '../catalog-service.ts';

@@ -11,10 +11,10 @@ import type { Reason } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import type {
   BrokerIncidents,
   Incident,
-} from '../../../proto/shared/diagnosis/incidents/incidents.ts';
-import type { ListSort } from '../../../proto/shared/text/search/list-search.ts';
+} from '../../../proto/shared/diagnosis/incidents/incident-types.ts';
+import type { ListSort } from '../../../proto/shared/text/search/list-sort-and-filter.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
-import type { QueryResults } from '../../runtime/queries/partition-query.ts';
+import type { QueryResults } from '../../runtime/queries/partition-query-types.ts';
 import type { QueueView, ViewsByKind } from './view-types.ts';
 
 export interface Page<T> {

@@ -5,7 +5,7 @@ import type {
   RankedQueue,
   Ranking,
   RankPosition,
-} from '../../runtime/queries/partition-query.ts';
+} from '../../runtime/queries/partition-query-types.ts';
 import { sumFields } from './resource-views.ts';
 
 /**

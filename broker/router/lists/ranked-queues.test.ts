@@ -3,7 +3,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { rankQueues } from '../../runtime/lists/rank-queues.ts';
-import type { RankPosition } from '../../runtime/queries/partition-query.ts';
+import type { RankPosition } from '../../runtime/queries/partition-query-types.ts';
 import type { QuerySource } from '../../runtime/queries/query-source.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import { mergeSortedPage, type SortedSource } from './merge-sorted-page.ts';

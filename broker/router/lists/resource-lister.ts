@@ -1,12 +1,12 @@
 import { severitySortFeatureLevel } from '../../../proto/log/feature-level.ts';
-import type { GroupHealth } from '../../../proto/shared/diagnosis/groups/group-health.ts';
+import type { GroupHealth } from '../../../proto/shared/diagnosis/groups/health-facts.ts';
 import { severityScore, troubleScore } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import {
   type GroupSort,
   type ListSearch,
   oldestScore,
   parseListSearch,
-} from '../../../proto/shared/text/search/list-search.ts';
+} from '../../../proto/shared/text/search/list-sort-and-filter.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { isVisibleTo, withTopicPrivacy } from '../../core/catalog/access/resource-access.ts';
@@ -17,7 +17,7 @@ import type {
   QueueMeasure,
   RankedQueue,
   RankPosition,
-} from '../../runtime/queries/partition-query.ts';
+} from '../../runtime/queries/partition-query-types.ts';
 import type { CatalogService, RecordOf, ResourceKind } from '../catalog-service.ts';
 import { definitionSeenBy } from '../groups/webhook-options.ts';
 import { type PartitionPort, plainActor } from '../partition-ports.ts';

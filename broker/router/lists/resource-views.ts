@@ -3,7 +3,7 @@
 
 import type { GroupOptions } from '../../../proto/options.ts';
 import { instantOf } from '../../../proto/shared/diagnosis/format-text.ts';
-import type { GroupHealth, Symptoms } from '../../../proto/shared/diagnosis/groups/group-health.ts';
+import type { GroupHealth, Symptoms } from '../../../proto/shared/diagnosis/groups/health-facts.ts';
 import { type Reason, verdictOf } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { firstLevel } from '../../../proto/shared/text/topics/mqtt-names.ts';
@@ -27,7 +27,7 @@ import type {
   QueryResults,
   TopicPart,
   TrafficSpan,
-} from '../../runtime/queries/partition-query.ts';
+} from '../../runtime/queries/partition-query-types.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import { postponementFieldsOf } from '../groups/search-match-service.ts';
 import { shownWebhook, standingOrderState } from '../groups/webhook-options.ts';

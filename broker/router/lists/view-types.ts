@@ -1,10 +1,10 @@
 import type { Duplicates, Traffic } from '../../../proto/http/common-schemas.ts';
 import type { Queue } from '../../../proto/http/queues.ts';
 import type { GroupOptions, TopicOptions } from '../../../proto/options.ts';
-import type { WebhookStop } from '../../../proto/shared/diagnosis/groups/group-health.ts';
+import type { WebhookStop } from '../../../proto/shared/diagnosis/groups/health-facts.ts';
 import type { Reason } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import type { WorkerIdentity } from '../../../proto/shared/diagnosis/worker-name.ts';
-import type { ConsumerPart, GroupCounts } from '../../runtime/queries/partition-query.ts';
+import type { ConsumerPart, GroupCounts } from '../../runtime/queries/partition-query-types.ts';
 
 /** The fields that queues, subscriptions, topics and schedules have in common. */
 export interface ResourceView {

@@ -1,29 +1,33 @@
 // Stores copies of a queue's messages in another queue, for `queue move`. A node makes the copies,
-// because a unique job has fields that no client sees (broker/core/dedup/moved-job-ids.ts).
+// because a unique job has fields that no client sees (broker/core/dedup/keep-id-across-moves.ts).
 
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { CopyRequest } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
 import { jobOriginsFeatureLevel } from '../../../proto/log/feature-level.ts';
-import { Entry, type IJobOrigin, type IMessage } from '../../../proto/log/log-messages.ts';
+import { Entry, type IJobOrigin, type IMessage } from '../../../proto/log/protobuf-types.ts';
 import { toMessageUuid } from '../../../proto/log/message-uuid.ts';
 import { hashText } from '../../../proto/log/partition-hash.ts';
 import { copyHeadersOf, copyIdOf } from '../../../proto/shared/moved-message-fields.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { type Actor, may } from '../../core/catalog/access/authorize.ts';
 import type { QueueRecord } from '../../core/catalog/catalog-record.ts';
-import { asUncorrected, copyKeyPrefix, jobOriginOf } from '../../core/dedup/moved-job-ids.ts';
+import {
+  asUncorrected,
+  copyKeyPrefix,
+  jobOriginOf,
+} from '../../core/dedup/keep-id-across-moves.ts';
 import type { ReadRow } from '../../core/dispatch/decode-picked-messages.ts';
 import { isRefusedForNow } from '../../core/partition/publish/publish-handler.ts';
 import { parseMessageId } from '../../core/routing/message-id.ts';
-import { requireJournalCapacity } from '../../runtime/store/journal.ts';
+import { requireJournalCapacity } from '../../runtime/store/group-commit-journal.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import { checkFields, invalidField } from '../input-checks.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
 import type { SendResult } from './message-types.ts';
 import { storedMessage } from './read-messages.ts';
 import { refusal, resultOf, toEntry } from './send-messages.ts';
-import { isSameAccount } from './sender-checks.ts';
+import { isSameAccount } from './message-ownership.ts';
 
 export type CopyResult = SendResult & { readonly withoutId?: true };
 

@@ -1,18 +1,18 @@
 // Replaces a waiting message or a dead letter of a queue with a corrected one, in one log entry.
 
 import { repairsFeatureLevel } from '../../../proto/log/feature-level.ts';
-import { Entry, type IMessage } from '../../../proto/log/log-messages.ts';
+import { Entry, type IMessage } from '../../../proto/log/protobuf-types.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import { jobOwnerOf } from '../../core/dedup/unique-job-ids.ts';
 import { formatMessageId, parseMessageId } from '../../core/routing/message-id.ts';
-import { requireJournalCapacity } from '../../runtime/store/journal.ts';
+import { requireJournalCapacity } from '../../runtime/store/group-commit-journal.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
 import type { MessageToSend } from './message-types.ts';
 import { producerOf, toEntry } from './send-messages.ts';
-import { isSameAccount } from './sender-checks.ts';
+import { isSameAccount } from './message-ownership.ts';
 
 export interface Correction {
   /** The id of the original. */

@@ -1,6 +1,6 @@
 // Finds and cancels the jobs of a queue by their dedup id.
 
-import type { CancelResult } from '../../../proto/http/jobs.ts';
+import type { CancelResult } from '../../../proto/http/unique-jobs.ts';
 import { jobsByIdFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { type AccessAction, type Actor, may } from '../../core/catalog/access/authorize.ts';
@@ -9,7 +9,7 @@ import type { CatalogService } from '../catalog-service.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
 import { readEndOfJob } from './read-results.ts';
 import type { EndedMessage } from './result-types.ts';
-import { ownJobsFrom } from './sender-checks.ts';
+import { ownJobsFrom } from './message-ownership.ts';
 
 interface UnfinishedJob {
   readonly id: string;

@@ -1,14 +1,14 @@
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
-import type { HoldScope } from '../../../proto/holds.ts';
+import type { HoldScope } from '../../../proto/nack-hold-types.ts';
 import type { AckWithResult } from '../../../proto/http/messages.ts';
 import type { DeliveryOptions } from '../../../proto/options.ts';
-import type { RefusedOutcome, SettleOutcome } from '../../core/partition/partition-input.ts';
+import type { RefusedOutcome, SettleOutcome } from '../../core/partition/input-and-effect-types.ts';
 import type {
   BrowseState,
   DeliveryProgress,
   KeyOrder,
   StatusInGroup,
-} from '../../runtime/queries/partition-query.ts';
+} from '../../runtime/queries/partition-query-types.ts';
 
 export interface MessageContent {
   readonly payload: Uint8Array;

@@ -1,4 +1,4 @@
-import type { MessageEnd } from '../../runtime/queries/partition-query.ts';
+import type { MessageEnd } from '../../runtime/queries/partition-query-types.ts';
 import type { RoutingTarget } from '../catalog-service.ts';
 import type { SearchedPage } from '../lists/list-types.ts';
 import type { BrowseMessages, StoredMessage } from './message-types.ts';

@@ -1,5 +1,5 @@
 import { latestFeatureLevel } from '../../../proto/log/feature-level.ts';
-import { Entry } from '../../../proto/log/log-messages.ts';
+import { Entry } from '../../../proto/log/protobuf-types.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { type Actor, may } from '../../core/catalog/access/authorize.ts';
 import type { CatalogService } from '../catalog-service.ts';

@@ -1,6 +1,6 @@
 import { BrowseQuery } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
-import { Entry, type IEntry, type IMessage } from '../../../proto/log/log-messages.ts';
+import { Entry, type IEntry, type IMessage } from '../../../proto/log/protobuf-types.ts';
 import { fromMessageUuid, toMessageUuid } from '../../../proto/log/message-uuid.ts';
 import { deadHeaderPrefix, decodeOptions, deliveryOptions } from '../../../proto/options.ts';
 import { BrokerError } from '../../core/broker-error.ts';
@@ -11,7 +11,7 @@ import { isAllowed, isVisibleTo } from '../../core/catalog/access/resource-acces
 import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
 import { jobOwnerOf } from '../../core/dedup/unique-job-ids.ts';
 import type { ReadRow } from '../../core/dispatch/decode-picked-messages.ts';
-import { isMoveKey } from '../../core/groups/dead-letter-moves.ts';
+import { isMoveKey } from '../../core/groups/dead-letter-move-rules.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import { parseFilter, withoutPrivatePrefix } from '../../core/routing/topic-filter.ts';
 import type {
@@ -20,7 +20,7 @@ import type {
   PageLimits,
   PageOf,
   TopicSelection,
-} from '../../runtime/queries/partition-query.ts';
+} from '../../runtime/queries/partition-query-types.ts';
 import type { CatalogService, RoutingTarget } from '../catalog-service.ts';
 import { checkFields } from '../input-checks.ts';
 import { formatCursor, parseCursor } from '../lists/cursor.ts';
@@ -33,7 +33,7 @@ import type {
   MessageStatus,
   StoredMessage,
 } from './message-types.ts';
-import { isSentBy } from './sender-checks.ts';
+import { isSentBy } from './message-ownership.ts';
 
 export function storedMessage(partition: number, offset: number, entry: IEntry): StoredMessage {
   const message = entry.message!;

@@ -3,12 +3,12 @@ import { resultsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { hashText } from '../../../proto/log/partition-hash.ts';
 import { type Actor, may } from '../../core/catalog/access/authorize.ts';
 import { formatMessageId, parseMessageId } from '../../core/routing/message-id.ts';
-import type { EndReport, MessageOrigin } from '../../runtime/queries/partition-query.ts';
+import type { EndReport, MessageOrigin } from '../../runtime/queries/partition-query-types.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import { checkFields, invalidField } from '../input-checks.ts';
 import type { PartitionPort } from '../partition-ports.ts';
 import type { EndedMessage, Ends, EndsQuery } from './result-types.ts';
-import { isSentBy } from './sender-checks.ts';
+import { isSentBy } from './message-ownership.ts';
 
 /** One error for three cases, so that a caller cannot find out which messages exist. */
 const notFound = {

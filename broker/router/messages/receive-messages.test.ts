@@ -2,7 +2,7 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { ReplyValue } from '../../core/partition/partition-input.ts';
+import type { ReplyValue } from '../../core/partition/input-and-effect-types.ts';
 import { NodeMemory } from '../../runtime/node-memory.ts';
 import { TestClock } from '../../runtime/test/with-runtime.ts';
 import type { After } from '../../runtime/time/clock.ts';

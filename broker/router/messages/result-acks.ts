@@ -3,8 +3,8 @@ import { limits } from '../../../proto/limits.ts';
 import { resultsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { isJsonContent } from '../../../proto/shared/text/json/json-scan.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { MessageResult } from '../../core/partition/partition-input.ts';
-import { requireJournalCapacity } from '../../runtime/store/journal.ts';
+import type { MessageResult } from '../../core/partition/input-and-effect-types.ts';
+import { requireJournalCapacity } from '../../runtime/store/group-commit-journal.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import { checkFields, contentTypeProblem, invalidField, payloadProblem } from '../input-checks.ts';
 

@@ -1,5 +1,5 @@
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
-import type { MessageEnd } from '../../runtime/queries/partition-query.ts';
+import type { MessageEnd } from '../../runtime/queries/partition-query-types.ts';
 
 export interface EndsQuery {
   /** Ids of messages of one partition. */

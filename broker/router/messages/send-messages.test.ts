@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { PublishMessage } from '../../core/partition/partition-input.ts';
+import type { PublishMessage } from '../../core/partition/input-and-effect-types.ts';
 import { NodeMemory } from '../../runtime/node-memory.ts';
 import { withRuntime } from '../../runtime/test/with-runtime.ts';
 import type { CatalogService } from '../catalog-service.ts';

@@ -1,7 +1,7 @@
 import { crc32 } from 'node:zlib';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { resultsFeatureLevel } from '../../../proto/log/feature-level.ts';
-import type { IMessage, IRetry } from '../../../proto/log/log-messages.ts';
+import type { IMessage, IRetry } from '../../../proto/log/protobuf-types.ts';
 import { toMessageUuid } from '../../../proto/log/message-uuid.ts';
 import { hashText, partitionOfTopicMessage } from '../../../proto/log/partition-hash.ts';
 import { deliveryOptionsOf } from '../../../proto/options.ts';
@@ -12,15 +12,15 @@ import type {
   ProducerIdentity,
   PublishMessage,
   PublishOutcome,
-} from '../../core/partition/partition-input.ts';
+} from '../../core/partition/input-and-effect-types.ts';
 import { escapedSlash } from '../../core/partition/publish/publish-handler.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import { isAddress, topicRefusal, withPrivatePrefix } from '../../core/routing/topic-filter.ts';
-import { requireJournalCapacity } from '../../runtime/store/journal.ts';
+import { requireJournalCapacity } from '../../runtime/store/group-commit-journal.ts';
 import { type CatalogService, isUnknownName } from '../catalog-service.ts';
 import type { PartitionPort } from '../partition-ports.ts';
 import type { MessageToSend, SendIdentity, SendRefusal, SendResult } from './message-types.ts';
-import { limitReplacing } from './sender-checks.ts';
+import { limitReplacing } from './message-ownership.ts';
 
 /**
  * The messages of a request that go to one partition. `indexes` are their positions in the request.

@@ -7,7 +7,7 @@ import {
   refusalsMin,
   symptomsMax,
 } from '../../../proto/shared/diagnosis/client-causes.ts';
-import { trafficSecondsMax } from '../../../proto/shared/text/search/list-search.ts';
+import { trafficSecondsMax } from '../../../proto/shared/text/search/list-sort-and-filter.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { type Actor, may, requireAllowed } from '../../core/catalog/access/authorize.ts';
 import { isAllowed } from '../../core/catalog/access/resource-access.ts';
@@ -19,8 +19,8 @@ import {
   type MqttSessionRecord,
   splitName,
 } from '../../core/mqtt/mqtt-session-record.ts';
-import type { ClientsQuery } from '../../runtime/membership/peer-network.ts';
-import type { TrafficSpan } from '../../runtime/queries/partition-query.ts';
+import type { ClientsQuery } from '../../runtime/membership/peer-network-types.ts';
+import type { TrafficSpan } from '../../runtime/queries/partition-query-types.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import { subjectOfClients } from '../diagnosis/client-causes.ts';

@@ -1,5 +1,5 @@
 import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
-import type { IWill } from '../../../proto/log/log-messages.ts';
+import type { IWill } from '../../../proto/log/protobuf-types.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import type { InboxCounts } from '../../core/mqtt/inbox.ts';
@@ -9,14 +9,14 @@ import {
   splitName,
 } from '../../core/mqtt/mqtt-session-record.ts';
 import { BatchedTask } from '../../runtime/batched-task.ts';
-import type { NewMqttConnection } from '../../runtime/membership/peer-network.ts';
+import type { NewMqttConnection } from '../../runtime/membership/peer-network-types.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import { ignoreRefusal, retryWhileTemporary } from '../topics/retry-temporary-errors.ts';
 import { ClientSession, type OnEnded, type SessionHost } from './client-session.ts';
-import { SessionCatalogWriter } from './connection-recorder.ts';
+import { SessionCatalogWriter } from './session-catalog-writer.ts';
 import { DeviceProblemTracker } from './device-problem-tracker.ts';
-import type { MqttMessage, MqttTopicService } from './mqtt-topics.ts';
+import type { MqttMessage, MqttTopicService } from './mqtt-topic-service.ts';
 import { PartitionInboxClient } from './partition-inbox-client.ts';
 import { SessionRouteUpdater } from './session-route-updater.ts';
 import { nodeGoneMs, SessionSweeper } from './session-sweeper.ts';

@@ -4,7 +4,7 @@ import {
 } from '../../../proto/shared/diagnosis/client-causes.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import type { CatalogService } from '../catalog-service.ts';
-import { SymptomTracker } from '../diagnosis/symptom-tracker.ts';
+import { SymptomTracker } from '../diagnosis/client-symptom-tracker.ts';
 import { type Device, KnownDevices } from './known-devices.ts';
 
 const lifetimes = {

@@ -16,7 +16,7 @@ import { groupViews } from '../lists/resource-views.ts';
 import { readTopic } from '../messages/read-messages.ts';
 import { ignoreRefusal } from '../topics/retry-temporary-errors.ts';
 import type { ClientView } from './client-types.ts';
-import { brokerSubscriptionFor, joinedSubscription } from './share-members.ts';
+import { brokerSubscriptionFor, joinedSubscription } from './share-group-lookup.ts';
 
 /**
  * Limits for diagnosing why an MQTT client gets nothing: topic filters checked, and recent messages

@@ -1,10 +1,10 @@
-import { Entry } from '../../../proto/log/log-messages.ts';
+import { Entry } from '../../../proto/log/protobuf-types.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { ReadRow } from '../../core/dispatch/decode-picked-messages.ts';
-import type { ChangedInbox, InboxChange } from '../../core/partition/partition-input.ts';
+import type { ChangedInbox, InboxChange } from '../../core/partition/input-and-effect-types.ts';
 import { BatchedTask } from '../../runtime/batched-task.ts';
 import type { NodeRuntime } from '../../runtime/node-runtime.ts';
-import type { InboxRead } from '../../runtime/queries/partition-query.ts';
+import type { InboxRead } from '../../runtime/queries/partition-query-types.ts';
 import { sleepOn } from '../../runtime/time/clock.ts';
 import { storedMessage } from '../messages/read-messages.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';

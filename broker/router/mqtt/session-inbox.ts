@@ -1,7 +1,7 @@
 import { limits } from '../../../proto/limits.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { ChangedInbox, InboxChange } from '../../core/partition/partition-input.ts';
+import type { ChangedInbox, InboxChange } from '../../core/partition/input-and-effect-types.ts';
 import { BatchedTask } from '../../runtime/batched-task.ts';
 import type { InboxPage, PartitionInboxClient } from './partition-inbox-client.ts';
 

@@ -4,7 +4,7 @@ import {
   owesWill,
 } from '../../core/mqtt/mqtt-session-record.ts';
 import { ignoreRefusal } from '../topics/retry-temporary-errors.ts';
-import type { DisconnectOptions, SessionCatalogWriter } from './connection-recorder.ts';
+import type { DisconnectOptions, SessionCatalogWriter } from './session-catalog-writer.ts';
 
 const sweepMs = 500;
 /** A node's clients count as disconnected when the node has not been registered for this long. */

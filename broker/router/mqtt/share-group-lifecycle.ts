@@ -9,7 +9,7 @@ import {
   readableRoutes,
   storedFilterOf,
   widenedRoutes,
-} from '../../core/catalog/access/shared-subscription-routes.ts';
+} from '../../core/catalog/access/shared-subscription-permissions.ts';
 import { type SubscriptionRecord, versionBumpEntry } from '../../core/catalog/catalog-record.ts';
 import { CoalescedTask } from '../../runtime/coalesced-task.ts';
 import type { CatalogService } from '../catalog-service.ts';
@@ -23,7 +23,7 @@ import {
   type ShareMember,
   type ShareMembers,
   shareKeyOf,
-} from './share-members.ts';
+} from './share-group-lookup.ts';
 
 /**
  * MQTT clients create no subscription beyond this number, so they cannot use up the limit of the

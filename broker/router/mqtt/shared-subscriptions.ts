@@ -14,7 +14,7 @@
 //              #, a/#, b/#         Bob: not a/#            this topic, now
 //
 // 1. **Collecting.** The subscription has *routes*: its filter for the public topics, and further
-//    filters for the private topics of its members (`shared-subscription-routes.ts`). A member adds
+//    filters for the private topics of its members (`shared-subscription-permissions.ts`). A member adds
 //    its routes when it subscribes. A route goes when no member that three checks in a row have
 //    found may read it. One check could miss a member of another node between two polls
 //    (`share-group-lifecycle.ts`).
@@ -43,7 +43,7 @@ import { isAllowed } from '../../core/catalog/access/resource-access.ts';
 import {
   coversRoute,
   privateRoutesOf,
-} from '../../core/catalog/access/shared-subscription-routes.ts';
+} from '../../core/catalog/access/shared-subscription-permissions.ts';
 import type { SubscriptionRecord } from '../../core/catalog/catalog-record.ts';
 import { parseLease } from '../../core/dispatch/leases/lease-token.ts';
 import { routesMatching } from '../../core/routing/filter-trie.ts';
@@ -51,9 +51,9 @@ import { canonicalFiltersOf, withPrivatePrefix } from '../../core/routing/topic-
 import type { CatalogService } from '../catalog-service.ts';
 import { leaseKeyOf } from '../groups/group-service.ts';
 import { expectReply } from '../partition-ports.ts';
-import type { MqttTopicService } from './mqtt-topics.ts';
+import type { MqttTopicService } from './mqtt-topic-service.ts';
 import type { ShareGroupLifecycle } from './share-group-lifecycle.ts';
-import { brokerActor, joinedSubscription, namesakeOf } from './share-members.ts';
+import { brokerActor, joinedSubscription, namesakeOf } from './share-group-lookup.ts';
 
 /** The subscription behind a `$share/group/filter`, as one member uses it. */
 export interface SharedSubscription {

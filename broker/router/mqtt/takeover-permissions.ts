@@ -5,7 +5,7 @@ import { type Actor, hasPermission, may } from '../../core/catalog/access/author
 import { toMqttFilter } from '../../core/catalog/access/reader-permissions.ts';
 import type { CatalogState } from '../../core/catalog/catalog-state.ts';
 import { canonicalFiltersOf, evenPrivate } from '../../core/routing/topic-filter.ts';
-import type { MqttTopicService } from './mqtt-topics.ts';
+import type { MqttTopicService } from './mqtt-topic-service.ts';
 
 export type TopicPermissions = Pick<MqttTopicService, 'mayPublish' | 'coversFilter'>;
 

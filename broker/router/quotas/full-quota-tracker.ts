@@ -3,7 +3,7 @@ import { withTopicPrivacy } from '../../core/catalog/access/resource-access.ts';
 import type { GroupRecord, TopicRecord } from '../../core/catalog/catalog-record.ts';
 import { quotaRefusal } from '../../core/catalog/quotas.ts';
 import type { MqttSessionRecord } from '../../core/mqtt/mqtt-session-record.ts';
-import type { RefusedOutcome } from '../../core/partition/partition-input.ts';
+import type { RefusedOutcome } from '../../core/partition/input-and-effect-types.ts';
 import type { NodeRuntime } from '../../runtime/node-runtime.ts';
 
 /**

@@ -1,6 +1,6 @@
 import { SchedulePatch as PatchSchema } from '../../../proto/http/schedules.ts';
 import { limits } from '../../../proto/limits.ts';
-import { Message } from '../../../proto/log/log-messages.ts';
+import { Message } from '../../../proto/log/protobuf-types.ts';
 import { runHeaders } from '../../../proto/schedule-options.ts';
 import { retryContradiction } from '../../../proto/shared/check-retry-options.ts';
 import { BrokerError } from '../../core/broker-error.ts';

@@ -3,7 +3,7 @@ import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { requireMayUseName } from '../../core/catalog/access/creation-rules.ts';
-import { delegationOf, replacesToken } from '../../core/catalog/access/delegations.ts';
+import { delegationOf, replacesToken } from '../../core/catalog/access/run-as-permissions.ts';
 import { requireMayCreate } from '../../core/catalog/access/resource-access.ts';
 import type { QueueRecord } from '../../core/catalog/catalog-record.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
@@ -21,7 +21,7 @@ import {
 } from '../../core/schedules/schedule-record.ts';
 import type { LastRun } from '../../core/schedules/schedule-table.ts';
 import { ambiguityOf, nextThreeTimes } from '../../runtime/schedules/cron-times.ts';
-import type { SchedulePart } from '../../runtime/schedules/schedule-progress.ts';
+import type { SchedulePart } from '../../runtime/schedules/read-schedule-progress.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import { checkName } from '../input-checks.ts';
 import { LeaderSurvey } from '../lists/leader-survey.ts';

@@ -1,4 +1,4 @@
-import { leasesOf } from '../groups/group-consumer.ts';
+import { leasesOf } from '../groups/in-broker-consumer.ts';
 import type { GroupCalls } from '../groups/group-types.ts';
 import type { SettleResult } from '../messages/message-types.ts';
 import { refusal } from '../messages/send-messages.ts';

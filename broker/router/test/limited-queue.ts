@@ -1,5 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
-import type { HoldScope } from '../../../proto/holds.ts';
+import type { HoldScope } from '../../../proto/nack-hold-types.ts';
 import type { RuntimeRig } from '../../runtime/test/with-runtime.ts';
 import { ann } from './troubled-queue.ts';
 

@@ -3,7 +3,7 @@ import type { Actor } from '../../core/catalog/access/authorize.ts';
 import type { RuntimeRig } from '../../runtime/test/with-runtime.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';
 import type { StoredMessage } from '../messages/message-types.ts';
-import type { MqttMessage } from '../mqtt/mqtt-topics.ts';
+import type { MqttMessage } from '../mqtt/mqtt-topic-service.ts';
 
 export const ann = { user: 'ann', admin: false };
 export const ben = { user: 'ben', admin: false };

@@ -25,7 +25,7 @@ import {
   type PartitionIndexer,
   rateOf,
   sortKeyOf,
-} from './address-index.ts';
+} from './address-activity-index.ts';
 
 /**
  * A call waits `waitMs` for unread messages. Reading goes on for `readMs` after it, and the indexes

@@ -1,6 +1,6 @@
 import { limits } from '../../../proto/limits.ts';
 import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
-import type { IEntry, ITopicDefined } from '../../../proto/log/log-messages.ts';
+import type { IEntry, ITopicDefined } from '../../../proto/log/protobuf-types.ts';
 import { type TopicOptions, topicOptions, withDefaults } from '../../../proto/options.ts';
 import { reservedTopic } from '../../../proto/shared/text/topics/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';

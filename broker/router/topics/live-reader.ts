@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { Entry } from '../../../proto/log/log-messages.ts';
+import { Entry } from '../../../proto/log/protobuf-types.ts';
 import {
   firstLevel,
   matchesMqttFilter,
@@ -13,7 +13,7 @@ import { isRecoveryBetween } from '../../core/cluster/recovery/cluster-timeline.
 import type { ReadRow } from '../../core/dispatch/decode-picked-messages.ts';
 import { canonicalFiltersOf } from '../../core/routing/topic-filter.ts';
 import type { NodeRuntime } from '../../runtime/node-runtime.ts';
-import type { QueryResults } from '../../runtime/queries/partition-query.ts';
+import type { QueryResults } from '../../runtime/queries/partition-query-types.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import type { StoredMessage } from '../messages/message-types.ts';
 import { storedMessage } from '../messages/read-messages.ts';

@@ -1,13 +1,13 @@
 import { randomBytes } from 'node:crypto';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
-import type { IMessage } from '../../../proto/log/log-messages.ts';
+import type { IMessage } from '../../../proto/log/protobuf-types.ts';
 import { payerOf } from '../../core/catalog/catalog-record.ts';
 import { messageSize } from '../../core/groups/data-partition-state.ts';
 import type {
   ProducerIdentity,
   PublishOutcome,
   RefusedOutcome,
-} from '../../core/partition/partition-input.ts';
+} from '../../core/partition/input-and-effect-types.ts';
 import { payerKey, payingPublisher } from '../../core/partition/publish/quota-check.ts';
 import { BatchedTask } from '../../runtime/batched-task.ts';
 import type { CatalogService } from '../catalog-service.ts';

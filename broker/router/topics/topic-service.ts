@@ -9,7 +9,7 @@ import {
 import type { TopicOptions } from '../../../proto/options.ts';
 import { newTopicOptions, withDefaults } from '../../../proto/options.ts';
 import { reservedTopic } from '../../../proto/shared/text/topics/mqtt-names.ts';
-import { withTopicName } from '../../../proto/shared/text/topics/topic-filter.ts';
+import { withTopicName } from '../../../proto/shared/text/topics/topic-relative-filter.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { mayAdopt } from '../../core/catalog/access/creation-rules.ts';

@@ -1,10 +1,10 @@
 import { levelNeededBy, mqttFeatureLevel } from '../../../proto/log/feature-level.ts';
-import { Entry, type IEntry } from '../../../proto/log/log-messages.ts';
+import { Entry, type IEntry } from '../../../proto/log/protobuf-types.ts';
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { CoalescedTask } from '../coalesced-task.ts';
 import type { Membership } from '../membership/membership.ts';
-import type { PeerCalls } from '../membership/peer-calls.ts';
+import type { PeerCalls } from '../membership/peer-call-client.ts';
 import type { CatalogRunner } from '../partition/partition-runner.ts';
 import { type After, withinTime } from '../time/clock.ts';
 import { unwrapCountReply } from '../unwrap-count-reply.ts';

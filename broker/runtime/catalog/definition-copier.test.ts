@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { CatalogState } from '../../core/catalog/catalog-state.ts';
 import { DataPartitionState } from '../../core/groups/data-partition-state.ts';
 import { defaultGroupOptions } from '../../core/groups/group-options.ts';
-import type { InputOf, ReplyValue } from '../../core/partition/partition-input.ts';
+import type { InputOf, ReplyValue } from '../../core/partition/input-and-effect-types.ts';
 import { refusalOf } from '../../test/rig/refusal-of.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 import type { QueueRunner } from '../partition/partition-runner.ts';

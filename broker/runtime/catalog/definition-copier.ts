@@ -1,5 +1,5 @@
 import { BrokerError } from '../../core/broker-error.ts';
-import { definitionChanges } from '../../core/catalog/definition-changes.ts';
+import { definitionChanges } from '../../core/catalog/partition-definition-updates.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 import type { QueueRunner } from '../partition/partition-runner.ts';
 import type { Clock } from '../time/clock.ts';

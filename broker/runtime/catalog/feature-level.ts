@@ -1,5 +1,5 @@
 import { firstFeatureLevel, supportedFeatureLevel } from '../../../proto/log/feature-level.ts';
-import type { IEntry } from '../../../proto/log/log-messages.ts';
+import type { IEntry } from '../../../proto/log/protobuf-types.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { CatalogState } from '../../core/catalog/catalog-state.ts';
 import { CoalescedTask } from '../coalesced-task.ts';

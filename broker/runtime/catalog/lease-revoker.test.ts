@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { IEntry } from '../../../proto/log/log-messages.ts';
+import type { IEntry } from '../../../proto/log/protobuf-types.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { CatalogState } from '../../core/catalog/catalog-state.ts';
 import type { LeaseHolder } from '../../core/dispatch/leases/lease.ts';

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { IEntry } from '../../../proto/log/log-messages.ts';
+import type { IEntry } from '../../../proto/log/protobuf-types.ts';
 import { CatalogState } from '../../core/catalog/catalog-state.ts';
 import { DataPartitionState } from '../../core/groups/data-partition-state.ts';
 import { defaultGroupOptions } from '../../core/groups/group-options.ts';

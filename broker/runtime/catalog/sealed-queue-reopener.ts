@@ -1,4 +1,4 @@
-import type { IEntry } from '../../../proto/log/log-messages.ts';
+import type { IEntry } from '../../../proto/log/protobuf-types.ts';
 import { versionBumpEntry } from '../../core/catalog/catalog-record.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';

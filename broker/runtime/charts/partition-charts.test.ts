@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type IEntry, Outcome } from '../../../proto/log/log-messages.ts';
+import { type IEntry, Outcome } from '../../../proto/log/protobuf-types.ts';
 import { chartSpans } from '../../../proto/shared/diagnosis/chart-spans.ts';
 import { Random } from '../../test/simulation/random.ts';
 import { ChartedPartitionState, decodeCharts, encodeCharts } from './partition-charts.ts';

@@ -1,6 +1,6 @@
 import { deserialize, serialize } from 'node:v8';
 import { crc32 } from 'node:zlib';
-import { type IEntry, Outcome } from '../../../proto/log/log-messages.ts';
+import { type IEntry, Outcome } from '../../../proto/log/protobuf-types.ts';
 import { DataPartitionState } from '../../core/groups/data-partition-state.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { failedAttemptsOf } from '../../core/partition/diagnosis/traffic-stats.ts';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import type { NodeRuntime } from '../node-runtime.ts';
-import type { QueryResults } from '../queries/partition-query.ts';
+import type { QueryResults } from '../queries/partition-query-types.ts';
 import { chartCopyQuery } from '../queries/piggybacked-queries.ts';
 import { type Clock, sleepOn, withinTime } from '../time/clock.ts';
 import {

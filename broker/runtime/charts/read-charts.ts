@@ -1,5 +1,5 @@
 import type { ChartMeasure } from '../../../proto/shared/diagnosis/chart-spans.ts';
-import type { PackedReadings } from '../../core/diagnosis/trends/work-time-series.ts';
+import type { PackedReadings } from '../../core/diagnosis/trends/workload-readings.ts';
 import type { DataPartitionState } from '../../core/groups/data-partition-state.ts';
 import { ChartedPartitionState, encodeCharts, type PartitionCharts } from './partition-charts.ts';
 import { eachRow, type FailureCause, type StepCounts, type TimeSeries } from './time-series.ts';

@@ -5,7 +5,7 @@ import {
   type PackedReadings,
   readingAt,
   workBetween,
-} from '../../core/diagnosis/trends/work-time-series.ts';
+} from '../../core/diagnosis/trends/workload-readings.ts';
 
 /**
  * The mean waiting time and run time of each step, in ms. A step without a job is null. `from` is

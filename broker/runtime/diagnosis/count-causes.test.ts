@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Entry } from '../../../proto/log/log-messages.ts';
+import { Entry } from '../../../proto/log/protobuf-types.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import type { QuerySource } from '../queries/query-source.ts';
 import { TimeSlicedReader, TimeSlicer } from '../queries/time-sliced-reader.ts';

@@ -9,7 +9,7 @@ import {
   type CausePart,
   scatter,
   spreadIndexes,
-} from '../../core/diagnosis/failures/failure-sample.ts';
+} from '../../core/diagnosis/failures/failure-sample-types.ts';
 import type { FailedState } from '../../core/diagnosis/failures/shared-traits.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import type { StateRow } from '../../core/groups/message-state-table.ts';

@@ -3,7 +3,7 @@
 
 import { limits } from '../../../proto/limits.ts';
 import { errorLine } from '../../../proto/shared/diagnosis/error-pattern.ts';
-import type { Symptoms } from '../../../proto/shared/diagnosis/groups/group-health.ts';
+import type { Symptoms } from '../../../proto/shared/diagnosis/groups/health-facts.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { type QuerySource, readEntries } from '../queries/query-source.ts';
 import { TimeSlicedReader } from '../queries/time-sliced-reader.ts';

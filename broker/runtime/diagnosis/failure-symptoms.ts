@@ -1,15 +1,15 @@
 // The symptoms of a group's failed attempts, as its partition's leader reports them.
 
 import { limits } from '../../../proto/limits.ts';
-import { listedCausesMax } from '../../../proto/shared/diagnosis/comparison/failure-causes.ts';
+import { listedCausesMax } from '../../../proto/shared/diagnosis/comparison/failure-cause-types.ts';
 import { causeIdOf, errorLine } from '../../../proto/shared/diagnosis/error-pattern.ts';
-import type { AttemptStats } from '../../../proto/shared/diagnosis/groups/attempt-stats.ts';
+import type { AttemptStats } from '../../../proto/shared/diagnosis/groups/attempt-stats-types.ts';
 import { failuresQuietMs } from '../../../proto/shared/diagnosis/groups/failed-attempts.ts';
-import type { Symptoms } from '../../../proto/shared/diagnosis/groups/group-health.ts';
+import type { Symptoms } from '../../../proto/shared/diagnosis/groups/health-facts.ts';
 import { FailureRatio } from '../../core/diagnosis/attempts/failure-ratio.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { openIncident } from '../../core/groups/incident-records.ts';
-import { hasReadyRetry } from '../../core/postpone/postponed-messages.ts';
+import { hasReadyRetry } from '../../core/postpone/postponed-state-lookups.ts';
 import { type QuerySource, readEntries } from '../queries/query-source.ts';
 
 /** Caches some errors of each group's retrying messages, until these messages change. */

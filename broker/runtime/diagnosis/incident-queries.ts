@@ -1,6 +1,6 @@
 // A leader's query results about incidents: which groups may have one now, and which ones are
 // stored.
-import type { QueryOf, QueryResults } from '../queries/partition-query.ts';
+import type { QueryOf, QueryResults } from '../queries/partition-query-types.ts';
 import type { QuerySource } from '../queries/query-source.ts';
 import { isSuspect } from './troubled-groups.ts';
 

@@ -2,12 +2,12 @@
 // messages that keep back some of them.
 
 import { firstLine } from '../../../proto/shared/diagnosis/error-pattern.ts';
-import type { Symptoms } from '../../../proto/shared/diagnosis/groups/group-health.ts';
+import type { Symptoms } from '../../../proto/shared/diagnosis/groups/health-facts.ts';
 import { maxLeasedOf } from '../../core/dispatch/limits/delivery-limits.ts';
-import { holdEndOf, wholeGroup } from '../../core/dispatch/limits/holds.ts';
+import { holdEndOf, wholeGroup } from '../../core/dispatch/limits/worker-requested-holds.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import type { LimitReport } from '../../core/partition/diagnosis/limit-report.ts';
-import { postponedAt } from '../../core/postpone/postponed-messages.ts';
+import { postponedAt } from '../../core/postpone/postponed-state-lookups.ts';
 import { formatMessageId, parseMessageId } from '../../core/routing/message-id.ts';
 import { type QuerySource, readEntries } from '../queries/query-source.ts';
 

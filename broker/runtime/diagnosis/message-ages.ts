@@ -1,7 +1,7 @@
-import type { OldestMessage, QueryOf } from '../queries/partition-query.ts';
+import type { OldestMessage, QueryOf } from '../queries/partition-query-types.ts';
 import type { QuerySource } from '../queries/query-source.ts';
-import { cachedOldest, loadOldest } from './oldest-messages.ts';
-import { loadWaits, timingSymptoms } from './waiting-times.ts';
+import { cachedOldest, loadOldest } from './oldest-message-cache.ts';
+import { loadWaits, timingSymptoms } from './timing-symptoms.ts';
 
 /**
  * The age of the oldest message and the wait of the ready ones in each of these groups, except

@@ -1,6 +1,6 @@
 // The one reader of samples, for failed, waiting and running messages. It is throttled, and
 // everything it does has a limit.
-import { spreadIndexes } from '../../core/diagnosis/failures/failure-sample.ts';
+import { spreadIndexes } from '../../core/diagnosis/failures/failure-sample-types.ts';
 import { traitsOf } from '../../core/diagnosis/traits/message-traits.ts';
 import type { SampledSend } from '../../core/diagnosis/waits/wait-sample.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';

@@ -1,9 +1,9 @@
 // How long the postponed messages of a group have lacked only a worker.
 
-import type { Symptoms } from '../../../proto/shared/diagnosis/groups/group-health.ts';
+import type { Symptoms } from '../../../proto/shared/diagnosis/groups/health-facts.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { type QuerySource, readEntries } from '../queries/query-source.ts';
-import { healthReadsMax } from './oldest-messages.ts';
+import { healthReadsMax } from './oldest-message-cache.ts';
 
 /** Caches each group's oldest runnable message, and the time when it was first due. */
 const oldestCache = new WeakMap<DeliveryGroup, { offset: number; dueAt: number }>();

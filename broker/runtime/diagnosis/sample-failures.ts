@@ -3,12 +3,12 @@ import {
   type FailureSample,
   type SampledMessage,
   spreadIndexes,
-} from '../../core/diagnosis/failures/failure-sample.ts';
+} from '../../core/diagnosis/failures/failure-sample-types.ts';
 import { withoutExactTerms } from '../../core/diagnosis/traits/message-traits.ts';
 import { failuresMin } from '../../core/diagnosis/traits/significance.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { candidatesIn, historyFrom } from '../messages/scan-group-history.ts';
-import type { QueryOf } from '../queries/partition-query.ts';
+import type { QueryOf } from '../queries/partition-query-types.ts';
 import { groupIn, type QuerySource } from '../queries/query-source.ts';
 import { TimeSlicedReader } from '../queries/time-sliced-reader.ts';
 import { CauseTally, type FailedMessage, readErrors } from './count-causes.ts';

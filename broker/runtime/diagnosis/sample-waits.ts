@@ -1,5 +1,5 @@
 import type { WorkerIdentity } from '../../../proto/shared/diagnosis/worker-name.ts';
-import { spreadIndexes } from '../../core/diagnosis/failures/failure-sample.ts';
+import { spreadIndexes } from '../../core/diagnosis/failures/failure-sample-types.ts';
 import {
   asksForRuns,
   chooseFinished,
@@ -14,9 +14,9 @@ import {
   type WaitSample,
 } from '../../core/diagnosis/waits/wait-sample.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
-import { readyCount } from '../../core/postpone/postponed-messages.ts';
+import { readyCount } from '../../core/postpone/postponed-state-lookups.ts';
 import { candidatesIn } from '../messages/scan-group-history.ts';
-import type { QueryOf } from '../queries/partition-query.ts';
+import type { QueryOf } from '../queries/partition-query-types.ts';
 import { groupIn, type QuerySource } from '../queries/query-source.ts';
 import { offsetsFrom } from '../store/stored-offsets.ts';
 import { MessageSampler, type ReadMessage } from './message-sampler.ts';

@@ -1,7 +1,7 @@
 import {
   type GroupTrouble,
   inheritedTrouble,
-} from '../../core/diagnosis/incidents/open-incidents.ts';
+} from '../../core/diagnosis/incidents/incident-lifecycle.ts';
 import type { QueueRunner } from '../partition/partition-runner.ts';
 
 /**

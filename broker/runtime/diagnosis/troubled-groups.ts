@@ -4,12 +4,12 @@ import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { isOpen } from '../../core/groups/incident-records.ts';
 import { chartsOf } from '../charts/read-charts.ts';
 import { healthReport } from '../lists/partition-counts.ts';
-import type { GroupPart, QueryOf } from '../queries/partition-query.ts';
+import type { GroupPart, QueryOf } from '../queries/partition-query-types.ts';
 import type { QuerySource } from '../queries/query-source.ts';
-import { countErrors } from './count-errors.ts';
-import type { ErrorCount, ErrorCounts } from './error-counts.ts';
+import { countErrors } from './count-partition-errors.ts';
+import type { ErrorCount, ErrorCounts } from './error-count-types.ts';
 import { recentErrors } from './failure-symptoms.ts';
-import { isPlainlyHealthy, loadHealth } from './group-health.ts';
+import { isPlainlyHealthy, loadHealth } from './collect-group-symptoms.ts';
 import { TroubleTracker } from './trouble-tracker.ts';
 
 /** Whether a group needs a verdict. A webhook can have trouble without any message. */

@@ -1,5 +1,5 @@
 import { limits } from '../../../proto/limits.ts';
-import type { IEntry } from '../../../proto/log/log-messages.ts';
+import type { IEntry } from '../../../proto/log/protobuf-types.ts';
 import { messageSize } from '../../core/groups/data-partition-state.ts';
 import type { Levels } from '../../core/routing/topic-filter.ts';
 

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { limits } from '../../../proto/limits.ts';
 import type { MemoryBudget } from '../../core/memory/memory-budget.ts';
-import type { EffectOf, InputOf } from '../../core/partition/partition-input.ts';
+import type { EffectOf, InputOf } from '../../core/partition/input-and-effect-types.ts';
 import { FilterTrie, filterBytes } from '../../core/routing/filter-trie.ts';
 import { formatLevels, type Levels } from '../../core/routing/topic-filter.ts';
 import type { Clock } from '../time/clock.ts';

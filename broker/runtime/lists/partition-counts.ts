@@ -8,7 +8,7 @@ import {
   postponedCount,
   readyCount,
   scheduledCount,
-} from '../../core/postpone/postponed-messages.ts';
+} from '../../core/postpone/postponed-state-lookups.ts';
 import {
   type ChartPart,
   type ChartRead,
@@ -21,9 +21,9 @@ import {
   loadHealth,
   partitionSymptoms,
   symptomsOf,
-} from '../diagnosis/group-health.ts';
-import { cachedOldest, loadOldest } from '../diagnosis/oldest-messages.ts';
-import { areHoldersSilent, workOf } from '../diagnosis/waiting-times.ts';
+} from '../diagnosis/collect-group-symptoms.ts';
+import { cachedOldest, loadOldest } from '../diagnosis/oldest-message-cache.ts';
+import { areHoldersSilent, workOf } from '../diagnosis/timing-symptoms.ts';
 import type {
   ConsumerPart,
   DuplicatesPart,
@@ -32,7 +32,7 @@ import type {
   QueryOf,
   QueryResults,
   TopicPart,
-} from '../queries/partition-query.ts';
+} from '../queries/partition-query-types.ts';
 import { groupIn, type QuerySource } from '../queries/query-source.ts';
 
 /** The message counts of the requested groups in this partition. Only health details need I/O. */

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { RankPosition } from '../queries/partition-query.ts';
+import type { RankPosition } from '../queries/partition-query-types.ts';
 import type { QuerySource } from '../queries/query-source.ts';
 import { rankQueues } from './rank-queues.ts';
 

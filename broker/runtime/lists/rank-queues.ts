@@ -1,18 +1,18 @@
 import { countBefore } from '../../../proto/shared/binary-search.ts';
-import { type GroupHealth, healthOf } from '../../../proto/shared/diagnosis/groups/group-health.ts';
+import { type GroupHealth, healthOf } from '../../../proto/shared/diagnosis/groups/health-facts.ts';
 import { severityScore, troubleScore } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import {
   type GroupSort,
   oldestScore,
   parseListSearch,
-} from '../../../proto/shared/text/search/list-search.ts';
+} from '../../../proto/shared/text/search/list-sort-and-filter.ts';
 import { nameMatcher } from '../../../proto/shared/text/search/name-matcher.ts';
 import { may } from '../../core/catalog/access/authorize.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import type { GroupDefinition } from '../../core/groups/group-definition.ts';
-import { readyCount, scheduledCount } from '../../core/postpone/postponed-messages.ts';
-import { isPlainlyHealthy, loadHealth } from '../diagnosis/group-health.ts';
-import { cachedOldest, loadOldest } from '../diagnosis/oldest-messages.ts';
+import { readyCount, scheduledCount } from '../../core/postpone/postponed-state-lookups.ts';
+import { isPlainlyHealthy, loadHealth } from '../diagnosis/collect-group-symptoms.ts';
+import { cachedOldest, loadOldest } from '../diagnosis/oldest-message-cache.ts';
 import type {
   QueryOf,
   QueryResults,
@@ -20,7 +20,7 @@ import type {
   RankedPart,
   RankedQueue,
   Ranking,
-} from '../queries/partition-query.ts';
+} from '../queries/partition-query-types.ts';
 import type { QuerySource } from '../queries/query-source.ts';
 import { activeGroups, consumerNames, healthReport } from './partition-counts.ts';
 

@@ -4,7 +4,7 @@ import type {
   PartitionRecord,
   VersionedRecord,
 } from '../../core/cluster/replica/partition-record.ts';
-import type { ProposalOutcome } from '../../core/cluster/replica/replica-input.ts';
+import type { ProposalOutcome } from '../../core/cluster/replica/replica-inputs-and-effects.ts';
 
 /** The knowledge and the operations that `setDraining` needs. */
 export interface DrainDependencies {

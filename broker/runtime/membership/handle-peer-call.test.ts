@@ -4,7 +4,7 @@ import { limits } from '../../../proto/limits.ts';
 import { refusalOf } from '../../test/rig/refusal-of.ts';
 import type { NodeRuntime } from '../node-runtime.ts';
 import { handlePeerCall } from './handle-peer-call.ts';
-import type { PeerCall } from './peer-network.ts';
+import type { PeerCall } from './peer-network-types.ts';
 
 const done = { type: 'done', count: 1 } as const;
 

@@ -9,13 +9,13 @@ import type { NodeHooks } from '../node-hooks.ts';
 import { cancelHandOver, handOverLeases, type LeadingNode } from '../partition/leader-handover.ts';
 import type { CatalogRunner, QueueRunner } from '../partition/partition-runner.ts';
 import { publishInParts } from '../partition/publish-in-parts.ts';
-import type { PartitionQuery } from '../queries/partition-query.ts';
-import { requireJournalCapacity } from '../store/journal.ts';
+import type { PartitionQuery } from '../queries/partition-query-types.ts';
+import { requireJournalCapacity } from '../store/group-commit-journal.ts';
 import { unwrapCountReply } from '../unwrap-count-reply.ts';
 import type { BacklogNotifier } from '../waiting/backlog-notifier.ts';
 import type { Membership } from './membership.ts';
 import type { NodeDescription } from './node-description.ts';
-import type { PeerCall, PeerResponse } from './peer-network.ts';
+import type { PeerCall, PeerResponse } from './peer-network-types.ts';
 import { type PeerReply, packReply } from './peer-reply.ts';
 
 interface CalledNode extends LeadingNode {

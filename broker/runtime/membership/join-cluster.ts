@@ -13,7 +13,7 @@ import type { ControllerSettings } from '../../core/cluster/controller/controlle
 import type { Timeline } from '../../core/cluster/recovery/cluster-timeline.ts';
 import type { PartitionRecord } from '../../core/cluster/replica/partition-record.ts';
 import type { ReplicaSettings } from '../../core/cluster/replica/replica-settings.ts';
-import type { StoreIdentity } from '../../core/cluster/replica/store-identity.ts';
+import type { StoreIdentity } from '../../core/cluster/replica/check-store-identity.ts';
 import type { EventLog } from '../events/event-log.ts';
 import {
   type AdmissionSettings,
@@ -21,7 +21,7 @@ import {
   RecordsDistrusted,
   storeOfAnotherNode,
 } from '../recovery/cluster-admission.ts';
-import type { MemberStore } from '../recovery/member-store.ts';
+import type { MemberStore } from '../recovery/store-with-member-metadata.ts';
 import { type After, type Clock, sleepOn } from '../time/clock.ts';
 import type { NodeClock } from '../time/node-clock.ts';
 import { ClusterFull } from './node-limit.ts';

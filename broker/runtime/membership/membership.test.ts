@@ -18,7 +18,7 @@ import {
   type RegisteredStore,
   reasonForNewStorageId,
   type StoreIdentity,
-} from '../../core/cluster/replica/store-identity.ts';
+} from '../../core/cluster/replica/check-store-identity.ts';
 import { withTemporaryDirectory } from '../../test/rig/temporary-directory.ts';
 import { settled } from '../test/runner-rig.ts';
 import { TestClock, withRuntime } from '../test/with-runtime.ts';

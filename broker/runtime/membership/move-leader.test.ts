@@ -5,7 +5,10 @@ import type {
   PartitionRecord,
   VersionedRecord,
 } from '../../core/cluster/replica/partition-record.ts';
-import type { Proposal, ProposalOutcome } from '../../core/cluster/replica/replica-input.ts';
+import type {
+  Proposal,
+  ProposalOutcome,
+} from '../../core/cluster/replica/replica-inputs-and-effects.ts';
 import { refusalOf } from '../../test/rig/refusal-of.ts';
 import { type MoveLeaderDependencies, moveLeader } from './move-leader.ts';
 

@@ -2,7 +2,10 @@ import type { RegisteredNodes } from '../../coordinator/coordinator.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { proposeChosenLeader } from '../../core/cluster/controller/elect-leader.ts';
 import type { VersionedRecord } from '../../core/cluster/replica/partition-record.ts';
-import type { Proposal, ProposalOutcome } from '../../core/cluster/replica/replica-input.ts';
+import type {
+  Proposal,
+  ProposalOutcome,
+} from '../../core/cluster/replica/replica-inputs-and-effects.ts';
 
 /** The operations that `moveLeader` needs for one partition. */
 export interface MoveLeaderDependencies {

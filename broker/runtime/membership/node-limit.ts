@@ -1,8 +1,8 @@
 import { limits } from '../../../proto/limits.ts';
 import { StorageError } from '../../../storage-adapters/storage-adapter.ts';
 import type { Coordinator } from '../../coordinator/coordinator.ts';
-import type { MemberStore } from '../recovery/member-store.ts';
-import { ignoreFullDisk } from '../store/journal.ts';
+import type { MemberStore } from '../recovery/store-with-member-metadata.ts';
+import { ignoreFullDisk } from '../store/group-commit-journal.ts';
 
 const limitText = `a cluster can have at most ${limits.nodesMax} nodes`;
 

@@ -2,7 +2,7 @@ import { firstFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { Coordinator } from '../../coordinator/coordinator.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { VersionedRecord } from '../../core/cluster/replica/partition-record.ts';
-import type { PeerCalls } from './peer-calls.ts';
+import type { PeerCalls } from './peer-call-client.ts';
 
 /**
  * Asks every node for the feature level that it offers; undefined for a node that does not respond.

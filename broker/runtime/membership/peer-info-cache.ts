@@ -1,5 +1,5 @@
 import type { ClientAddresses } from './node-description.ts';
-import type { PeerCalls } from './peer-calls.ts';
+import type { PeerCalls } from './peer-call-client.ts';
 
 /** The delay before a peer that has not reported its address is asked again. */
 const askAgainMs = 1_000;

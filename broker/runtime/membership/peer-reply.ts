@@ -1,7 +1,7 @@
 import { encodeEach } from '../../../proto/log/encode-entries.ts';
-import { Message } from '../../../proto/log/log-messages.ts';
+import { Message } from '../../../proto/log/protobuf-types.ts';
 import type { LeaseGrant } from '../../core/dispatch/leases/lease.ts';
-import type { ReplyValue } from '../../core/partition/partition-input.ts';
+import type { ReplyValue } from '../../core/partition/input-and-effect-types.ts';
 
 interface EncodedGrant extends Omit<LeaseGrant, 'message'> {
   /** The message, encoded as in the log. */

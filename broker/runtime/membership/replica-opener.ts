@@ -3,13 +3,13 @@ import { namesNode, type VersionedRecord } from '../../core/cluster/replica/part
 import type { ReplicaIdentity } from '../../core/cluster/replica/replica-machine.ts';
 import type { EventLog } from '../events/event-log.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
-import type { MemberStore } from '../recovery/member-store.ts';
+import type { MemberStore } from '../recovery/store-with-member-metadata.ts';
 import { replaceDoubtfulReplica } from '../recovery/replace-doubtful-replica.ts';
 import { isOnServer } from '../store/disk-space-monitor.ts';
 import { type After, withinTime } from '../time/clock.ts';
 import type { BaseNodeOptions } from './join-cluster.ts';
 import type { LeaderCache } from './leader-cache.ts';
-import type { PeerCalls } from './peer-calls.ts';
+import type { PeerCalls } from './peer-call-client.ts';
 
 /** How often a node that waits for the records checks whether it was closed. */
 const closeCheckMs = 1_000;

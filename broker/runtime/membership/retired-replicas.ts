@@ -27,12 +27,12 @@ import type { EventLog } from '../events/event-log.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 import type { QueueRunner } from '../partition/partition-runner.ts';
 import type { ClusterAdmission, TrustedRecords } from '../recovery/cluster-admission.ts';
-import type { MemberStore } from '../recovery/member-store.ts';
-import { ignoreFullDisk } from '../store/journal.ts';
+import type { MemberStore } from '../recovery/store-with-member-metadata.ts';
+import { ignoreFullDisk } from '../store/group-commit-journal.ts';
 import type { After, Clock } from '../time/clock.ts';
 import type { LeaderCache } from './leader-cache.ts';
-import type { PeerCalls } from './peer-calls.ts';
-import type { PeerResponse } from './peer-network.ts';
+import type { PeerCalls } from './peer-call-client.ts';
+import type { PeerResponse } from './peer-network-types.ts';
 import type { ReplicaOpener } from './replica-opener.ts';
 
 interface RetirementDependencies {

@@ -1,10 +1,10 @@
 import { limits } from '../../../proto/limits.ts';
-import { Entry, type IEntry } from '../../../proto/log/log-messages.ts';
+import { Entry, type IEntry } from '../../../proto/log/protobuf-types.ts';
 import { digestOfNumbered, digestOfTime } from '../../../proto/log/message-digest.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { jobOwnerOf } from '../../core/dedup/unique-job-ids.ts';
 import { historyStartOf } from '../../core/log/history-start.ts';
-import type { EndReport, QueryOf } from '../queries/partition-query.ts';
+import type { EndReport, QueryOf } from '../queries/partition-query-types.ts';
 import { type QuerySource, readDeadLetterCauses, readEntries } from '../queries/query-source.ts';
 import { endOfOutcome, MessageEndSearch } from './message-end-search.ts';
 import { type AwaitedMessage, isLive, MessageEndWaiters } from './message-end-waiters.ts';

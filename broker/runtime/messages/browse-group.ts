@@ -1,9 +1,14 @@
-import { shownDueTime } from '../../../proto/shared/postponement.ts';
+import { shownDueTime } from '../../../proto/shared/merge-postpone-rules.ts';
 import type { ReadRow } from '../../core/dispatch/decode-picked-messages.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
-import { isScheduled, isStaged, postponedAt } from '../../core/postpone/postponed-messages.ts';
+import { isScheduled, isStaged, postponedAt } from '../../core/postpone/postponed-state-lookups.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
-import type { BrowsedRow, KeyOrder, QueryOf, QueryResults } from '../queries/partition-query.ts';
+import type {
+  BrowsedRow,
+  KeyOrder,
+  QueryOf,
+  QueryResults,
+} from '../queries/partition-query-types.ts';
 import {
   buildPage,
   type DeadLetterCause,
@@ -14,7 +19,7 @@ import {
   readDeadLetterCauses,
 } from '../queries/query-source.ts';
 import { timeSlicedSearch } from '../queries/time-sliced-search.ts';
-import { waitingInOrder } from './find-offsets.ts';
+import { waitingInOrder } from './scan-offset-index.ts';
 import { idHolderOf } from './unique-id-holder.ts';
 
 /**

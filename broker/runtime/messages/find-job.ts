@@ -1,6 +1,6 @@
 import { BrokerError } from '../../core/broker-error.ts';
 import { historyStartOf } from '../../core/log/history-start.ts';
-import type { QueryOf, QueryResults } from '../queries/partition-query.ts';
+import type { QueryOf, QueryResults } from '../queries/partition-query-types.ts';
 import { groupIn, type QuerySource } from '../queries/query-source.ts';
 import { findOldDeadJob } from './find-old-dead-job.ts';
 import { HistoryIdSearch } from './history-id-search.ts';

@@ -1,13 +1,13 @@
 // Finds the unfinished jobs whose dedup ids share a prefix. A queue keeps only hashes of its ids in
 // memory, so the ids of the candidates are read from the log.
-import { Entry } from '../../../proto/log/log-messages.ts';
+import { Entry } from '../../../proto/log/protobuf-types.ts';
 import type { ReadRow } from '../../core/dispatch/decode-picked-messages.ts';
 import { ownershipPredicate } from '../../core/partition/operations/cancel-jobs.ts';
 import type {
   PrefixedJob,
   PrefixedJobs,
   PrefixedJobsQuery,
-} from '../queries/prefixed-jobs-query.ts';
+} from '../queries/prefixed-jobs-query-types.ts';
 import { groupIn, type QuerySource } from '../queries/query-source.ts';
 import { batchSize } from '../queries/time-sliced-reader.ts';
 

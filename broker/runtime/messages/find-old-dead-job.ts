@@ -3,7 +3,7 @@
 // id that it has read, which makes the next search quick.
 import { hashText } from '../../../proto/log/partition-hash.ts';
 import { historyStartOf } from '../../core/log/history-start.ts';
-import type { QueryOf, QueryResults } from '../queries/partition-query.ts';
+import type { QueryOf, QueryResults } from '../queries/partition-query-types.ts';
 import { groupIn, type QuerySource } from '../queries/query-source.ts';
 import { TimeSlicedReader } from '../queries/time-sliced-reader.ts';
 

@@ -1,8 +1,8 @@
-import { Entry, Outcome } from '../../../proto/log/log-messages.ts';
+import { Entry, Outcome } from '../../../proto/log/protobuf-types.ts';
 import type { ReadRow } from '../../core/dispatch/decode-picked-messages.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { historyStartOf } from '../../core/log/history-start.ts';
-import type { FinishedRow, QueryOf, QueryResults } from '../queries/partition-query.ts';
+import type { FinishedRow, QueryOf, QueryResults } from '../queries/partition-query-types.ts';
 import { buildPage, groupIn, type QuerySource, readAtOnce } from '../queries/query-source.ts';
 import { type RowSearch, timeSlicedSearch } from '../queries/time-sliced-search.ts';
 import { readLast } from '../topics/topic-pages.ts';

@@ -1,7 +1,7 @@
-import { Entry, type IMessage } from '../../../proto/log/log-messages.ts';
+import { Entry, type IMessage } from '../../../proto/log/protobuf-types.ts';
 import { may } from '../../core/catalog/access/authorize.ts';
 import type { ReadRow } from '../../core/dispatch/decode-picked-messages.ts';
-import type { QueryOf } from '../queries/partition-query.ts';
+import type { QueryOf } from '../queries/partition-query-types.ts';
 import type { QuerySource } from '../queries/query-source.ts';
 import { rowsBackwards } from '../topics/topic-pages.ts';
 import { isOwnRow } from './scan-group-history.ts';

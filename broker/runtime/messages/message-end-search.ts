@@ -1,7 +1,7 @@
 import { streamOfEntry } from '../../../proto/log/encode-entries.ts';
-import { Entry, type ISettled, Outcome } from '../../../proto/log/log-messages.ts';
+import { Entry, type ISettled, Outcome } from '../../../proto/log/protobuf-types.ts';
 import { historyStartOf } from '../../core/log/history-start.ts';
-import type { MessageEnd, MovedTo } from '../queries/partition-query.ts';
+import type { MessageEnd, MovedTo } from '../queries/partition-query-types.ts';
 import type { QuerySource } from '../queries/query-source.ts';
 import { readNonMessages } from '../queries/time-sliced-reader.ts';
 import { droppedReasons, listsMessage, movedToOf } from './message-event.ts';

@@ -1,7 +1,7 @@
 import { limits } from '../../../proto/limits.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
-import type { MessageOrigin } from '../queries/partition-query.ts';
+import type { MessageOrigin } from '../queries/partition-query-types.ts';
 import type { QuerySource } from '../queries/query-source.ts';
 
 /** A message of a queue, for which a caller waits. */

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type IEntry, Outcome, PurgeScope } from '../../../proto/log/log-messages.ts';
+import { type IEntry, Outcome, PurgeScope } from '../../../proto/log/protobuf-types.ts';
 import { messageEventOf } from './message-event.ts';
 
 const message = { group: 1, offset: 5 };

@@ -3,9 +3,9 @@ import {
   type ISettled,
   Outcome,
   PurgeScope,
-} from '../../../proto/log/log-messages.ts';
-import { shownDueTime } from '../../../proto/shared/postponement.ts';
-import type { MessageEvent } from '../queries/partition-query.ts';
+} from '../../../proto/log/protobuf-types.ts';
+import { shownDueTime } from '../../../proto/shared/merge-postpone-rules.ts';
+import type { MessageEvent } from '../queries/partition-query-types.ts';
 
 export const droppedReasons: Readonly<Record<number, string>> = {
   [Outcome.DROPPED_OVERFLOW]: 'overflow',

@@ -1,18 +1,18 @@
-import { Entry, type IEntry, type IMessage, Outcome } from '../../../proto/log/log-messages.ts';
-import { shownDueTime } from '../../../proto/shared/postponement.ts';
+import { Entry, type IEntry, type IMessage, Outcome } from '../../../proto/log/protobuf-types.ts';
+import { shownDueTime } from '../../../proto/shared/merge-postpone-rules.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { ReadRow } from '../../core/dispatch/decode-picked-messages.ts';
 import { type DataPartitionState, messageSize } from '../../core/groups/data-partition-state.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { historyStartOf } from '../../core/log/history-start.ts';
-import { isStaged, scheduledAt } from '../../core/postpone/postponed-messages.ts';
+import { isStaged, scheduledAt } from '../../core/postpone/postponed-state-lookups.ts';
 import type {
   MessageEvent,
   MessageState,
   QueryOf,
   QueryResults,
   StatusInGroup,
-} from '../queries/partition-query.ts';
+} from '../queries/partition-query-types.ts';
 import {
   groupIn,
   type QuerySource,

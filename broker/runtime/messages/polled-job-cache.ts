@@ -2,7 +2,7 @@
 // still see that end.
 import { limits } from '../../../proto/limits.ts';
 import { historyStartOf } from '../../core/log/history-start.ts';
-import type { MovedTo } from '../queries/partition-query.ts';
+import type { MovedTo } from '../queries/partition-query-types.ts';
 import type { QuerySource } from '../queries/query-source.ts';
 
 interface Search {

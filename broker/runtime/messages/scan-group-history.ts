@@ -1,12 +1,12 @@
 // Finds the messages of a group in the history of the log. The message index cannot, because it
 // forgets ended messages.
-import { Entry, type IMessage } from '../../../proto/log/log-messages.ts';
+import { Entry, type IMessage } from '../../../proto/log/protobuf-types.ts';
 import { firstLevel } from '../../../proto/shared/text/topics/mqtt-names.ts';
 import type { ReadRow } from '../../core/dispatch/decode-picked-messages.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { historyStartOf } from '../../core/log/history-start.ts';
 import { groupIn, type QuerySource } from '../queries/query-source.ts';
-import { lastOffsets, type SearchRange } from './find-offsets.ts';
+import { lastOffsets, type SearchRange } from './scan-offset-index.ts';
 
 /** The most log entries in one read, and in one call of `lastCandidates`. */
 const examinedMax = { read: 4_096, call: 16_384 };

@@ -1,9 +1,9 @@
-import { Entry } from '../../../proto/log/log-messages.ts';
+import { Entry } from '../../../proto/log/protobuf-types.ts';
 import type { ReadRow } from '../../core/dispatch/decode-picked-messages.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { historyStartOf } from '../../core/log/history-start.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
-import type { KeyOrder } from '../queries/partition-query.ts';
+import type { KeyOrder } from '../queries/partition-query-types.ts';
 import type { QuerySource } from '../queries/query-source.ts';
 
 /**

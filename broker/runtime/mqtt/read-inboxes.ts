@@ -1,6 +1,6 @@
 import type { ReadRow } from '../../core/dispatch/decode-picked-messages.ts';
 import type { InboxMessage } from '../../core/mqtt/inbox.ts';
-import type { QueryOf, QueryResults } from '../queries/partition-query.ts';
+import type { QueryOf, QueryResults } from '../queries/partition-query-types.ts';
 import { type QuerySource, readAtOnce } from '../queries/query-source.ts';
 
 /**

@@ -4,7 +4,7 @@ import type { RetainedIndex, RetainedMessage } from '../../core/mqtt/retained-in
 import { addressMatcher } from '../../core/routing/address-matcher.ts';
 import { anyLevels, formatLevels, oneLevel } from '../../core/routing/topic-filter.ts';
 import type { TopicStream } from '../../core/topics/topic-stream.ts';
-import type { QueryOf, QueryResults } from '../queries/partition-query.ts';
+import type { QueryOf, QueryResults } from '../queries/partition-query-types.ts';
 import type { QuerySource } from '../queries/query-source.ts';
 import { largeRowBytes } from '../store/large-row-cache.ts';
 

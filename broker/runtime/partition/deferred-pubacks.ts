@@ -1,6 +1,6 @@
 import { sumOf } from '../../../proto/shared/sum.ts';
 import type { AppendedEntries } from '../../core/log/partition-log.ts';
-import type { Journal } from '../store/journal.ts';
+import type { Journal } from '../store/group-commit-journal.ts';
 import { type After, afterOn, type Clock } from '../time/clock.ts';
 
 /** More bytes than these are worth a commit of their own. */

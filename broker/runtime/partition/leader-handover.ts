@@ -1,7 +1,7 @@
 import { getHeapStatistics } from 'node:v8';
 import { limits } from '../../../proto/limits.ts';
 import { leasesFeatureLevel } from '../../../proto/log/feature-level.ts';
-import type { PlannedLeaderChange } from '../../core/partition/partition-input.ts';
+import type { PlannedLeaderChange } from '../../core/partition/input-and-effect-types.ts';
 import { type After, withinTime } from '../time/clock.ts';
 import { unwrapCountReply } from '../unwrap-count-reply.ts';
 import type { HostedPartitions } from './hosted-partitions.ts';

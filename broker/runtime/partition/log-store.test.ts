@@ -1,8 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { IEntry } from '../../../proto/log/log-messages.ts';
+import type { IEntry } from '../../../proto/log/protobuf-types.ts';
 import { StorageError } from '../../../storage-adapters/storage-adapter.ts';
-import type { RowBatch } from '../../core/log/row-batch.ts';
+import type { RowBatch } from '../../core/log/columnar-entry-batch.ts';
 import { batchOf, partition, RunnerRig, settled } from '../test/runner-rig.ts';
 
 const begin: IEntry = { epochStart: {}, timestamp: 1 };

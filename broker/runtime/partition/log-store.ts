@@ -11,8 +11,8 @@ import {
   rowsBefore,
   rowsFrom,
   toBatches,
-} from '../../core/log/row-batch.ts';
-import type { Journal, JournalOwner } from '../store/journal.ts';
+} from '../../core/log/columnar-entry-batch.ts';
+import type { Journal, JournalOwner } from '../store/group-commit-journal.ts';
 import type { RowCache } from '../store/row-cache.ts';
 import type { FollowerReadThrottle } from './follower-read-throttle.ts';
 

@@ -1,16 +1,20 @@
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import type { Coordinator } from '../../coordinator/coordinator.ts';
 import type { PeerMessage } from '../../core/cluster/replica/peer-message.ts';
-import type { EffectOf } from '../../core/cluster/replica/replica-input.ts';
+import type { EffectOf } from '../../core/cluster/replica/replica-inputs-and-effects.ts';
 import type { ReplicaSettings } from '../../core/cluster/replica/replica-settings.ts';
 import type { PartitionLog, StoredLog } from '../../core/log/partition-log.ts';
 import type { StateMachine } from '../../core/log/state-machine.ts';
-import type { ClockSet, InputOf, PartitionEffect } from '../../core/partition/partition-input.ts';
+import type {
+  ClockSet,
+  InputOf,
+  PartitionEffect,
+} from '../../core/partition/input-and-effect-types.ts';
 import type { FeedHub } from '../feed/feed-hub.ts';
 import type { InstalledLog } from '../store/receive-snapshot.ts';
 import type { Clock } from '../time/clock.ts';
 import type { BacklogNotifier } from '../waiting/backlog-notifier.ts';
-import type { ReadDependencies } from './leader-reads.ts';
+import type { ReadDependencies } from './leader-log-reads.ts';
 import type { LogStoreDependencies } from './log-store.ts';
 
 /**

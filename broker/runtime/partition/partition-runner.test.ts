@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { replicaSettings } from '../../core/cluster/replica/replica-settings.ts';
 import type { LeaseGrant } from '../../core/dispatch/leases/lease.ts';
-import type { PartitionEffect, ReplyValue } from '../../core/partition/partition-input.ts';
+import type { PartitionEffect, ReplyValue } from '../../core/partition/input-and-effect-types.ts';
 import { RunnerRig, settled } from '../test/runner-rig.ts';
 
 const lease: ReplyValue = {

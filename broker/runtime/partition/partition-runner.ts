@@ -11,7 +11,7 @@ import type {
   EffectOf,
   ReplicaEffect,
   ReplicaInput,
-} from '../../core/cluster/replica/replica-input.ts';
+} from '../../core/cluster/replica/replica-inputs-and-effects.ts';
 import {
   type ReplicaIdentity,
   ReplicaMachine,
@@ -25,18 +25,18 @@ import {
   type PartitionLog,
   type StoredLog,
 } from '../../core/log/partition-log.ts';
-import type { RowBatch } from '../../core/log/row-batch.ts';
+import type { RowBatch } from '../../core/log/columnar-entry-batch.ts';
 import type { StateMachine } from '../../core/log/state-machine.ts';
 import type {
   PartitionEffect,
   PartitionInput,
   ReplyValue,
-} from '../../core/partition/partition-input.ts';
+} from '../../core/partition/input-and-effect-types.ts';
 import type { PartitionLeader } from '../../core/partition/partition-leader.ts';
 import { outageText } from '../store/disk-space-monitor.ts';
-import { ReplicaTrouble } from '../store/store-loss.ts';
+import { ReplicaTrouble } from '../store/classify-store-errors.ts';
 import { DeferredPubacks } from './deferred-pubacks.ts';
-import { type ReadEffect, readCached, readStored } from './leader-reads.ts';
+import { type ReadEffect, readCached, readStored } from './leader-log-reads.ts';
 import { LogStore } from './log-store.ts';
 import type {
   CommonInput,
@@ -45,7 +45,7 @@ import type {
   RunnerDependencies,
 } from './partition-runner-interfaces.ts';
 import { grantsLease, PendingRequests, withoutLeases } from './pending-requests.ts';
-import { SmallPublishBatcher } from './send-batcher.ts';
+import { SmallPublishBatcher } from './small-publish-batcher.ts';
 
 export type CatalogRunner = PartitionRunner<CatalogInput, CatalogState, CatalogLeader>;
 export type QueueRunner = PartitionRunner<PartitionInput, DataPartitionState, PartitionLeader>;

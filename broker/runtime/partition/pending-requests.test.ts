@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { EpochStarts } from '../../core/log/epoch-starts.ts';
-import type { ReplyValue } from '../../core/partition/partition-input.ts';
+import type { ReplyValue } from '../../core/partition/input-and-effect-types.ts';
 import { PendingRequests } from './pending-requests.ts';
 
 const said = (count: number): ReplyValue => ({ type: 'done', count });

@@ -2,7 +2,11 @@ import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { HighChurnMap } from '../../../proto/shared/high-churn-map.ts';
 import { undecidedMs } from '../../core/cluster/replica/replica-settings.ts';
 import type { PartitionLog } from '../../core/log/partition-log.ts';
-import type { EffectOf, ReplyValue, SettleOutcome } from '../../core/partition/partition-input.ts';
+import type {
+  EffectOf,
+  ReplyValue,
+  SettleOutcome,
+} from '../../core/partition/input-and-effect-types.ts';
 
 interface PendingRequest {
   readonly resolve: (value: ReplyValue) => void;

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { PublishMessage, ReplyValue } from '../../core/partition/partition-input.ts';
+import type { PublishMessage, ReplyValue } from '../../core/partition/input-and-effect-types.ts';
 import { OneQueueLeader } from '../../core/partition/test/one-queue-leader.ts';
 import { publishInParts } from './publish-in-parts.ts';
 

@@ -3,7 +3,7 @@ import type {
   PublishMessage,
   PublishOutcome,
   ReplyValue,
-} from '../../core/partition/partition-input.ts';
+} from '../../core/partition/input-and-effect-types.ts';
 import { isRefusedForNow } from '../../core/partition/publish/publish-handler.ts';
 import type { QueueRunner, RequestInputs } from './partition-runner.ts';
 

@@ -1,5 +1,5 @@
 import { BrokerError } from '../../core/broker-error.ts';
-import type { SnapshotProgress } from '../../core/cluster/replica/replica-input.ts';
+import type { SnapshotProgress } from '../../core/cluster/replica/replica-inputs-and-effects.ts';
 import type { PartitionLog } from '../../core/log/partition-log.ts';
 import type { CheckpointPin, Maintenance } from '../store/maintenance.ts';
 import { emptyChunk, exportSnapshot, type SnapshotChunk } from '../store/snapshot.ts';

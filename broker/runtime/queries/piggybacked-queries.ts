@@ -1,7 +1,7 @@
 // Three queries that travel inside another query. An older leader fails on a type of query that
 // it does not know, but ignores an unknown field. So it runs these as plain `totals` or
 // `groups`, and the caller does without the rest.
-import type { QueryOf } from './partition-query.ts';
+import type { QueryOf } from './partition-query-types.ts';
 
 type Totals = QueryOf<'totals'>;
 

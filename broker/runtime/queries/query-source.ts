@@ -13,7 +13,7 @@ import type { NodeHooks } from '../node-hooks.ts';
 import type { QueueRunner } from '../partition/partition-runner.ts';
 import { outageText } from '../store/disk-space-monitor.ts';
 import { type After, withinTime } from '../time/clock.ts';
-import type { PageLimits, PageOf } from './partition-query.ts';
+import type { PageLimits, PageOf } from './partition-query-types.ts';
 import { type TimeSlicedLog, TimeSlicedReader, TimeSlicer } from './time-sliced-reader.ts';
 
 /**

@@ -14,23 +14,23 @@ import {
 import { handleRankingQuery, measureQueue } from '../lists/rank-queues.ts';
 import { awaitMessageEnds } from '../messages/await-message-ends.ts';
 import { browseGroup } from '../messages/browse-group.ts';
-import { countGroupDeletions, countTopicDeletions } from '../messages/count-deletions.ts';
+import { countGroupDeletions, countTopicDeletions } from '../messages/preview-option-deletions.ts';
 import { findJob } from '../messages/find-job.ts';
 import { findJobsByPrefix } from '../messages/find-jobs-by-prefix.ts';
 import { finishedMessages, historyStart } from '../messages/finished-messages.ts';
 import { readLatest } from '../messages/latest-messages.ts';
 import { locateMessage, messageStatus } from '../messages/message-status.ts';
-import { endOfOlderJobs } from '../messages/older-unique-jobs.ts';
-import { matchesAmong, matchesPage } from '../messages/search-matches.ts';
-import { readUnfinished } from '../messages/unfinished-messages.ts';
+import { endOfOlderJobs } from '../messages/unique-job-cutoff-offset.ts';
+import { matchesAmong, matchesPage } from '../messages/find-matching-offsets.ts';
+import { readUnfinished } from '../messages/read-unfinished-by-offset.ts';
 import { inboxCounts, readInboxes } from '../mqtt/read-inboxes.ts';
 import { readRetained } from '../mqtt/retained-pages.ts';
 import { storedBytes } from '../quotas/stored-bytes.ts';
-import { scheduleParts } from '../schedules/schedule-progress.ts';
+import { scheduleParts } from '../schedules/read-schedule-progress.ts';
 import { addressTreeHandlers } from '../topics/address-tree-handlers.ts';
 import { tailTopics } from '../topics/tail-topics.ts';
 import { readNewest, readTopicPage } from '../topics/topic-pages.ts';
-import type { PartitionQuery, QueryOf, QueryResultOf } from './partition-query.ts';
+import type { PartitionQuery, QueryOf, QueryResultOf } from './partition-query-types.ts';
 import type { QuerySource } from './query-source.ts';
 
 type QueryHandler<Q extends PartitionQuery> = (

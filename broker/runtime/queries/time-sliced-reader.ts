@@ -23,7 +23,7 @@
 // at its next step. Testing messages against the rules of `chasqui queue postpone` has queues of
 // its own, because deliveries wait for the result.
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { Entry, type IEntry } from '../../../proto/log/log-messages.ts';
+import { Entry, type IEntry } from '../../../proto/log/protobuf-types.ts';
 import type { Steps } from '../../../proto/shared/stepwise-work.ts';
 import type { StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
 import { BrokerError } from '../../core/broker-error.ts';

@@ -1,11 +1,11 @@
-import type { IRetainedBlock } from '../../../proto/log/log-messages.ts';
+import type { IRetainedBlock } from '../../../proto/log/protobuf-types.ts';
 import type { StoredKind } from '../../../proto/quotas.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { messageSize } from '../../core/groups/data-partition-state.ts';
 import type { DefinitionIdentity } from '../../core/groups/group-definition.ts';
 import { type Payer, payerKey, payingPublisher } from '../../core/partition/publish/quota-check.ts';
 import { activeGroups } from '../lists/partition-counts.ts';
-import type { QueryOf, QueryResults, StoredPart } from '../queries/partition-query.ts';
+import type { QueryOf, QueryResults, StoredPart } from '../queries/partition-query-types.ts';
 import { type QuerySource, readEntries } from '../queries/query-source.ts';
 
 /**

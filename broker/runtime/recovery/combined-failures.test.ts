@@ -16,10 +16,10 @@ import {
   timelineOf,
   viewOf,
 } from '../../core/cluster/recovery/test/reports.ts';
-import { refuseUnfinishedCopy } from '../membership/start-standalone.ts';
+import { refuseUnfinishedCopy } from '../membership/prepare-standalone-store.ts';
 import { StoreMetadata } from '../store/store-metadata.ts';
 import { type AdmissionDependencies, ClusterAdmission } from './cluster-admission.ts';
-import { MemberStore } from './member-store.ts';
+import { MemberStore } from './store-with-member-metadata.ts';
 
 const nodes = ['a', 'b', 'c'];
 

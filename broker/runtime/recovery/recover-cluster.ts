@@ -17,7 +17,7 @@ import {
   nodesIn,
   type OperatorFacts,
   RecoveryRefusal,
-} from '../../core/cluster/recovery/survey-stores.ts';
+} from '../../core/cluster/recovery/combine-store-reports.ts';
 import { type After, sleepOn } from '../time/clock.ts';
 import { moveText } from './wait-reason-text.ts';
 

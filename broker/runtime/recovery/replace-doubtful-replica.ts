@@ -1,9 +1,9 @@
 import { isMember, type VersionedRecord } from '../../core/cluster/replica/partition-record.ts';
 import type { EventLog } from '../events/event-log.ts';
-import type { PeerCalls } from '../membership/peer-calls.ts';
-import { ignoreFullDisk } from '../store/journal.ts';
+import type { PeerCalls } from '../membership/peer-call-client.ts';
+import { ignoreFullDisk } from '../store/group-commit-journal.ts';
 import { type After, sleepOn } from '../time/clock.ts';
-import type { MemberStore } from './member-store.ts';
+import type { MemberStore } from './store-with-member-metadata.ts';
 
 interface ReplaceDependencies {
   readonly name: string;

@@ -6,7 +6,7 @@ import { DataPartitionState } from '../../core/groups/data-partition-state.ts';
 import { PartitionLog } from '../../core/log/partition-log.ts';
 import { hostingPartitionsOf } from '../../core/routing/hosting-partitions.ts';
 import { storedRows } from '../store/stored-rows.ts';
-import { ignoreDamage, logEndOf, type MemberStore } from './member-store.ts';
+import { ignoreDamage, logEndOf, type MemberStore } from './store-with-member-metadata.ts';
 
 /** The number of a log's newest epochs whose first entry is compared between replicas. */
 const checkedEpochs = 16;

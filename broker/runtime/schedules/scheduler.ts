@@ -1,6 +1,6 @@
 import type { ReportEvent } from '../../../proto/event-table.ts';
 import { isSkipReason, skipReasons, skipText } from '../../../proto/schedule-options.ts';
-import type { ReplyValue } from '../../core/partition/partition-input.ts';
+import type { ReplyValue } from '../../core/partition/input-and-effect-types.ts';
 import { planRun, type RunPlan } from '../../core/schedules/plan-run.ts';
 import { destinationOf } from '../../core/schedules/schedule-permissions.ts';
 import { alreadyRun, lastSent, type ScheduleState } from '../../core/schedules/schedule-table.ts';

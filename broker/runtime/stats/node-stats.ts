@@ -1,8 +1,8 @@
 import { lacksDiskSpace } from '../../../proto/limits.ts';
 import { isStalled, plannedReplicas } from '../../../proto/shared/replica-catch-up.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
-import { addStateSize, emptyStateSize } from '../../core/groups/state-size.ts';
-import { scheduledCount } from '../../core/postpone/postponed-messages.ts';
+import { addStateSize, emptyStateSize } from '../../core/groups/state-size-metrics.ts';
+import { scheduledCount } from '../../core/postpone/postponed-state-lookups.ts';
 import type { Membership } from '../membership/membership.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 

@@ -6,12 +6,12 @@ import { isVisibleTo } from '../../core/catalog/access/resource-access.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import type { PartitionLeader } from '../../core/partition/partition-leader.ts';
-import { readyCount, scheduledCount } from '../../core/postpone/postponed-messages.ts';
+import { readyCount, scheduledCount } from '../../core/postpone/postponed-state-lookups.ts';
 import { consumerNames, meanRunMsOf } from '../lists/partition-counts.ts';
 import { isBefore, TopQueues } from '../lists/rank-queues.ts';
 import type { NodeRuntime } from '../node-runtime.ts';
 import type { QueueRunner } from '../partition/partition-runner.ts';
-import type { GroupPart, OldestMessage, RankedQueue } from '../queries/partition-query.ts';
+import type { GroupPart, OldestMessage, RankedQueue } from '../queries/partition-query-types.ts';
 import { withinTime } from '../time/clock.ts';
 
 /** The metrics of one group, or the sum over all that the caller may not see. */

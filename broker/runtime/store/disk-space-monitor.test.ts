@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
 import { DiskSpaceMonitor } from './disk-space-monitor.ts';
-import type { Journal } from './journal.ts';
+import type { Journal } from './group-commit-journal.ts';
 
 const mebibyte = 1024 * 1024;
 

@@ -1,6 +1,6 @@
 import { isLowOnSpace, lacksDiskSpace } from '../../../proto/limits.ts';
 import type { StorageAdapter, StorageStats } from '../../../storage-adapters/storage-adapter.ts';
-import type { Journal } from './journal.ts';
+import type { Journal } from './group-commit-journal.ts';
 
 /** The interval between checks of free disk space. Another program may fill the disk or free it. */
 const checkMs = 1_000;

@@ -6,16 +6,16 @@ import type {
 } from '../../../storage-adapters/storage-adapter.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { DataPartitionState } from '../../core/groups/data-partition-state.ts';
-import { mustMoveAgain } from '../../core/groups/dead-letter-moves.ts';
-import type { TrimPoint } from '../../core/log/log-history.ts';
+import { mustMoveAgain } from '../../core/groups/dead-letter-move-rules.ts';
+import type { TrimPoint } from '../../core/log/history-trim-points.ts';
 import type { PartitionLog } from '../../core/log/partition-log.ts';
 import type { PruneBatch } from '../../core/log/prunable-entries.ts';
 import type { HistoryLimits } from '../../core/log/retention-sampler.ts';
 import type { StateMachine, StatePart } from '../../core/log/state-machine.ts';
-import type { InputOf } from '../../core/partition/partition-input.ts';
+import type { InputOf } from '../../core/partition/input-and-effect-types.ts';
 import type { Clock } from '../time/clock.ts';
 import type { EarlyTrim } from './early-trim-reporter.ts';
-import { ignoreFullDisk } from './journal.ts';
+import { ignoreFullDisk } from './group-commit-journal.ts';
 import { type PrunedStorage, Pruner } from './prune.ts';
 
 export interface MaintenanceSettings {

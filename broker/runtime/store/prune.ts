@@ -32,7 +32,7 @@
 // sweep after it examines everything below the floor.
 //
 // All of this runs in slices of a thousand rows, because new entries wait for the same store.
-import { Entry } from '../../../proto/log/log-messages.ts';
+import { Entry } from '../../../proto/log/protobuf-types.ts';
 import type {
   IndexBlock,
   LogRow,

@@ -7,7 +7,7 @@ import {
 import { emptyLog, type StoredLog } from '../../core/log/partition-log.ts';
 import { type After, sleepOn } from '../time/clock.ts';
 import { type DiskSpaceMonitor, remeasureFraction } from './disk-space-monitor.ts';
-import { ignoreFullDisk } from './journal.ts';
+import { ignoreFullDisk } from './group-commit-journal.ts';
 import { type SnapshotChunk, storeChunks } from './snapshot.ts';
 
 /** The most bytes between two measurements. Other writers may fill a large disk meanwhile. */

@@ -1,4 +1,4 @@
-import { ReplicaState } from '../../../proto/log/log-messages.ts';
+import { ReplicaState } from '../../../proto/log/protobuf-types.ts';
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { addRows, emptyRowSummary } from '../../../storage-adapters/retained-checksum.ts';

@@ -1,6 +1,6 @@
 import { crc32 } from 'node:zlib';
 import { encodeEntries } from '../../../proto/log/encode-entries.ts';
-import type { IEntry } from '../../../proto/log/log-messages.ts';
+import type { IEntry } from '../../../proto/log/protobuf-types.ts';
 import type { PartitionRecord } from '../../core/cluster/replica/partition-record.ts';
 import type { PeerMessage } from '../../core/cluster/replica/peer-message.ts';
 import { replicaSettings } from '../../core/cluster/replica/replica-settings.ts';
@@ -10,8 +10,8 @@ import {
   PartitionLog,
   type StoredLog,
 } from '../../core/log/partition-log.ts';
-import type { RowBatch } from '../../core/log/row-batch.ts';
-import type { PartitionEffect } from '../../core/partition/partition-input.ts';
+import type { RowBatch } from '../../core/log/columnar-entry-batch.ts';
+import type { PartitionEffect } from '../../core/partition/input-and-effect-types.ts';
 import { FeedHub } from '../feed/feed-hub.ts';
 import { NodeMemory } from '../node-memory.ts';
 import { FollowerReadThrottle } from '../partition/follower-read-throttle.ts';
@@ -21,7 +21,7 @@ import type {
   LeaderMachine,
   RunnerDependencies,
 } from '../partition/partition-runner-interfaces.ts';
-import { Journal } from '../store/journal.ts';
+import { Journal } from '../store/group-commit-journal.ts';
 import { ReadAhead } from '../store/read-ahead.ts';
 import { RowCache } from '../store/row-cache.ts';
 import { FaultyStorage } from './faulty-storage.ts';

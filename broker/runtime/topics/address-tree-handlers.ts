@@ -1,9 +1,9 @@
-import { Entry } from '../../../proto/log/log-messages.ts';
+import { Entry } from '../../../proto/log/protobuf-types.ts';
 import { withoutPrivatePrefix } from '../../core/routing/topic-filter.ts';
-import { lastOffsets } from '../messages/find-offsets.ts';
-import type { QueryOf, QueryResults } from '../queries/partition-query.ts';
+import { lastOffsets } from '../messages/scan-offset-index.ts';
+import type { QueryOf, QueryResults } from '../queries/partition-query-types.ts';
 import { type QuerySource, readAtOnce, readEntries, topicIn } from '../queries/query-source.ts';
-import type { Sighting } from './address-tree-queries.ts';
+import type { Sighting } from './address-tree-query-types.ts';
 
 /** The most messages of one slice, and their usual size at most. */
 const slice = { rows: 2_000, bytes: 4 * 1024 * 1024 };

@@ -2,7 +2,7 @@ import { streamOfEntry } from '../../../proto/log/encode-entries.ts';
 import { isRecoveryBetween } from '../../core/cluster/recovery/cluster-timeline.ts';
 import type { ReadRow } from '../../core/dispatch/decode-picked-messages.ts';
 import type { TopicStream } from '../../core/topics/topic-stream.ts';
-import type { QueryOf, QueryResults } from '../queries/partition-query.ts';
+import type { QueryOf, QueryResults } from '../queries/partition-query-types.ts';
 import type { QuerySource } from '../queries/query-source.ts';
 
 const pageLimit = { rows: 2_000, bytes: 1024 * 1024 };

@@ -15,7 +15,7 @@
 import { noticesFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { WorkerIdentity } from '../../../proto/shared/diagnosis/worker-name.ts';
 import type { LeaderCache } from '../membership/leader-cache.ts';
-import type { PeerCalls } from '../membership/peer-calls.ts';
+import type { PeerCalls } from '../membership/peer-call-client.ts';
 import type { After } from '../time/clock.ts';
 import { BacklogLongPoll } from './backlog-long-poll.ts';
 import type { BacklogNotice, WatchedGroup, WatchResponse } from './backlog-watch-protocol.ts';

@@ -6,7 +6,11 @@ import { text } from 'node:stream/consumers';
 import codec from 'mqtt-packet';
 import * as assert from 'uvu/assert';
 import { encodeCallFrame, frameKinds } from '../../../proto/calls/call-frames.ts';
-import { buildWebSocketFrame, callSocket, opcodes } from '../../../proto/calls/call-socket.ts';
+import {
+  buildWebSocketFrame,
+  callSocket,
+  opcodes,
+} from '../../../proto/calls/websocket-framing.ts';
 import { numbers } from '../mqtt/mqtt-node.ts';
 import { PacketClient } from '../mqtt/packet-client.ts';
 import { watchLoad } from '../rig/load-watch.ts';

@@ -1,12 +1,12 @@
 // The types whose property names may never change, at any depth. The names of these interfaces and
 // of their members are labels in `properties.json`, so they stay. Imported types may be renamed.
 import type { BackupManifest } from '../../../deploy/provision/backups/backup-set.ts';
-import type { BackupRecord } from '../../../deploy/provision/backups/last-backup.ts';
+import type { BackupRecord } from '../../../deploy/provision/backups/last-backup-record.ts';
 import type { ClientSymptom } from '../../../proto/shared/diagnosis/client-causes.ts';
 import type { LoadChanges } from '../../../proto/shared/diagnosis/groups/load-changes.ts';
 import type { SavedContexts } from '../../../tui/client/contexts/context-store.ts';
 import type { ClusterFile } from '../../../tui/commands/up/cluster/cluster-file.ts';
-import type { LocalNode } from '../../../tui/commands/up/local-node.ts';
+import type { LocalNode } from '../../../tui/commands/up/find-local-node.ts';
 import type { AccessClaims } from '../../auth/access-tokens.ts';
 import type { ClusterRecord, ControllerSeat } from '../../coordinator/coordinator.ts';
 import type { LiveContents, NodeContents } from '../../coordinator/zookeeper/znode-contents.ts';
@@ -18,7 +18,7 @@ import type {
 } from '../../core/cluster/recovery/store-admission.ts';
 import type { StoreReport } from '../../core/cluster/recovery/store-report.ts';
 import type { PartitionRecord } from '../../core/cluster/replica/partition-record.ts';
-import type { Findings } from '../../core/diagnosis/incidents/stored-findings.ts';
+import type { Findings } from '../../core/diagnosis/incidents/merge-stored-findings.ts';
 import type * as main from '../../main.ts';
 import type * as plugin from '../../plugin.ts';
 import type { FeedView } from '../../router/feed/feed-types.ts';
@@ -27,9 +27,9 @@ import type { ConnectionFacts } from '../../router/mqtt/client-types.ts';
 import type { PartitionCharts } from '../../runtime/charts/partition-charts.ts';
 import type { NodeEvent } from '../../runtime/events/event-log.ts';
 import type { NodeDescription } from '../../runtime/membership/node-description.ts';
-import type { PeerCall } from '../../runtime/membership/peer-network.ts';
+import type { PeerCall } from '../../runtime/membership/peer-network-types.ts';
 import type { PeerReply } from '../../runtime/membership/peer-reply.ts';
-import type { PartitionQuery, QueryResults } from '../../runtime/queries/partition-query.ts';
+import type { PartitionQuery, QueryResults } from '../../runtime/queries/partition-query-types.ts';
 import type { WrittenStoreRecord } from '../../runtime/store/store-record-file.ts';
 import type { WatchResponse } from '../../runtime/waiting/backlog-watch-protocol.ts';
 

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Entry } from '../../../proto/log/log-messages.ts';
+import { Entry } from '../../../proto/log/protobuf-types.ts';
 import { DataPartitionState } from '../../core/groups/data-partition-state.ts';
 import { queueAfterMishaps } from '../jobs/rule-mishaps.ts';
 import { unpackRelease } from './releases.ts';

@@ -5,7 +5,7 @@ import { decodeCall, encodeCall } from '../../peers/call-codec.ts';
 import { Malformed } from '../../peers/decode-checks.ts';
 import { partitionRequest, peerCall } from '../../peers/test/peer-arbitraries.ts';
 import { handlePeerCall } from '../../runtime/membership/handle-peer-call.ts';
-import type { PeerCall } from '../../runtime/membership/peer-network.ts';
+import type { PeerCall } from '../../runtime/membership/peer-network-types.ts';
 import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
 import type { FuzzCounts } from './fuzz-counts.ts';
 

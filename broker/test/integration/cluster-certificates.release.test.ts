@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { runCommandLine } from '../../../tui/commands/test/with-commands.ts';
-import type { ClusterSettings } from '../../start/cluster-settings.ts';
+import type { ClusterSettings } from '../../start/cluster-settings-types.ts';
 import { withEmptyCluster } from '../rig/cluster/with-cluster.ts';
 import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 import { withTemporaryDirectory } from '../rig/temporary-directory.ts';

@@ -1,4 +1,4 @@
-import { Entry } from '../../../proto/log/log-messages.ts';
+import { Entry } from '../../../proto/log/protobuf-types.ts';
 import type { OneQueueLeader } from '../../core/partition/test/one-queue-leader.ts';
 import { findJob } from '../../runtime/messages/find-job.ts';
 import type { QuerySource } from '../../runtime/queries/query-source.ts';

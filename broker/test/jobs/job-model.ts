@@ -7,7 +7,7 @@ import type { GroupOptions } from '../../../proto/options.ts';
 import type { LeaseGrant } from '../../core/dispatch/leases/lease.ts';
 import type { GroupOptions as LoggedOptions } from '../../core/groups/group-options.ts';
 import { OneQueueLeader } from '../../core/partition/test/one-queue-leader.ts';
-import { isStaged, postponedAt } from '../../core/postpone/postponed-messages.ts';
+import { isStaged, postponedAt } from '../../core/postpone/postponed-state-lookups.ts';
 import { toGroupOptions } from '../../router/groups/group-options.ts';
 import type { Random } from '../simulation/random.ts';
 

@@ -1,6 +1,6 @@
 // The rules of the verbs that store a message: a send and a correction.
 import * as assert from 'uvu/assert';
-import type { ReplyValue } from '../../core/partition/partition-input.ts';
+import type { ReplyValue } from '../../core/partition/input-and-effect-types.ts';
 import { isWaiting, type Job, type JobModel, type JobOptions, never } from './job-model.ts';
 import { messageOptionRules as rules } from './option-rules.ts';
 

@@ -7,8 +7,8 @@ import { supportedFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { OptionSpec } from '../../../proto/option-spec.ts';
 import { groupOptions } from '../../../proto/options.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { SettleAction } from '../../core/partition/partition-input.ts';
-import { postponedAt } from '../../core/postpone/postponed-messages.ts';
+import type { SettleAction } from '../../core/partition/input-and-effect-types.ts';
+import { postponedAt } from '../../core/postpone/postponed-state-lookups.ts';
 import { findInStore } from './find-in-store.ts';
 import {
   hasConditions,

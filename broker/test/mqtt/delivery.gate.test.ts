@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { GroupConsumer } from '../../router/groups/group-consumer.ts';
+import { GroupConsumer } from '../../router/groups/in-broker-consumer.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { admin, ana, numbers, replace, testsOnOneNode } from './mqtt-node.ts';
 

@@ -4,7 +4,7 @@ import { mqttLimits } from '../../listeners/mqtt/mqtt-limits.ts';
 import { ClientSession } from '../../router/mqtt/client-session.ts';
 import { PartitionPort } from '../../router/partition-ports.ts';
 import { LiveReader } from '../../router/topics/live-reader.ts';
-import type { PartitionQuery } from '../../runtime/queries/partition-query.ts';
+import type { PartitionQuery } from '../../runtime/queries/partition-query-types.ts';
 import { FaultyStorage } from '../../runtime/test/faulty-storage.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { admin, numbers, replace, testsOnOneNode } from './mqtt-node.ts';

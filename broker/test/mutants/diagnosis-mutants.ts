@@ -18,7 +18,7 @@ export const diagnosisMutants: readonly Mutant[] = [
     name: 'diagnosis: the weakest suspect is named first',
     find: 'b.lead - a.lead || termRankOf(a.term)',
     replace: 'a.lead - b.lead || termRankOf(a.term)',
-    killer: { test: 'compare-waits.gate' },
+    killer: { test: 'find-wait-culprits.gate' },
   },
   {
     name: 'diagnosis: a usual burst counts as more arrivals',

@@ -287,7 +287,7 @@ export const featureMutants: readonly Mutant[] = [
     name: 'late acks: a redelivery does not rule them out',
     find: 'last.expired = undefined;',
     replace: '',
-    killer: { test: 'resume-leases.test' },
+    killer: { test: 'resume-expired-leases.test' },
   },
   {
     name: 'stop: leases come back after a crash',

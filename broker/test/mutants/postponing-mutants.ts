@@ -36,13 +36,13 @@ export const postponingMutants: readonly Mutant[] = [
     name: 'postponing: a timed rule frees its jobs by an estimate',
     find: 'for (const { id } of group.rules.filter(hasConditions))',
     replace: 'for (const { id } of group.rules)',
-    killer: { test: 'rule-changes.test' },
+    killer: { test: 'rule-change-writer.test' },
   },
   {
     name: 'postponing: a rule takes over the jobs that it does not match',
     find: 'dueAt !== undefined && takesAll',
     replace: 'dueAt !== undefined',
-    killer: { test: 'rule-changes.test' },
+    killer: { test: 'rule-change-writer.test' },
   },
   {
     name: 'postponing: the release rate ignores the rate of the queue',

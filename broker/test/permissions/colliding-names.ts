@@ -1,7 +1,7 @@
 // Three users work with a small pool of names. After each step, nobody may have lost a message or a
 // membership through another.
 import * as assert from 'uvu/assert';
-import { shareKeyOf } from '../../router/mqtt/share-members.ts';
+import { shareKeyOf } from '../../router/mqtt/share-group-lookup.ts';
 import { type MqttNode, numbers } from '../mqtt/mqtt-node.ts';
 import type { PacketClient } from '../mqtt/packet-client.ts';
 import { waitUntil } from '../rig/wait-until.ts';

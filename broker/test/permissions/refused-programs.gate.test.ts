@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import { clientRowOf } from '../../../proto/shared/diagnosis/client-causes.ts';
 import { type BrokerCause, connect, type Reason } from '../../../tui/client/client.ts';
 import { endedTokensMax } from '../../core/catalog/record-collections.ts';
-import { trackedMax } from '../../router/diagnosis/symptom-tracker.ts';
+import { trackedMax } from '../../router/diagnosis/client-symptom-tracker.ts';
 import type { NodeRouter } from '../../router/node-router.ts';
 import { machineClock } from '../../runtime/time/clock.ts';
 import { numbers } from '../mqtt/mqtt-node.ts';

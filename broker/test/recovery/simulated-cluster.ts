@@ -1,7 +1,7 @@
 import * as assert from 'uvu/assert';
 import { partitionOfQueue } from '../../../proto/log/partition-hash.ts';
 import type { RecoveryPlan } from '../../core/cluster/recovery/plan-recovery.ts';
-import type { Router } from '../../router/router.ts';
+import type { Router } from '../../router/router-interface.ts';
 import { applyRecoveryPlan, prepareRecovery } from '../../runtime/recovery/recover-cluster.ts';
 import { markAsBackup } from '../../runtime/store/store-metadata.ts';
 import { ModelCoordinatorClient } from '../replication/model-coordinator-client.ts';

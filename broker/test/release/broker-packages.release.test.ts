@@ -12,7 +12,7 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import * as assert from 'uvu/assert';
-import { linksOf } from '../../../deploy/release/markdown-links.ts';
+import { linksOf } from '../../../deploy/release/list-markdown-links.ts';
 import { withTmuxTerminal } from '../../../docs/tools/pictures/tmux-terminal.ts';
 import { environmentOf, execForm, readDockerfile } from '../deploy/read-dockerfile.ts';
 import { readUnit, valuesOf } from '../deploy/read-unit.ts';

@@ -11,8 +11,11 @@ import type {
   PartitionRecord,
   VersionedRecord,
 } from '../../core/cluster/replica/partition-record.ts';
-import type { Proposal, ProposalOutcome } from '../../core/cluster/replica/replica-input.ts';
-import type { StoreIdentity } from '../../core/cluster/replica/store-identity.ts';
+import type {
+  Proposal,
+  ProposalOutcome,
+} from '../../core/cluster/replica/replica-inputs-and-effects.ts';
+import type { StoreIdentity } from '../../core/cluster/replica/check-store-identity.ts';
 import { copyOf } from '../rig/copy-of.ts';
 import { instantMs } from '../simulation/virtual-time.ts';
 import {

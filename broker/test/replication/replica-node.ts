@@ -5,7 +5,7 @@ import type {
   EffectOf,
   ReplicaEffect,
   ReplicaInput,
-} from '../../core/cluster/replica/replica-input.ts';
+} from '../../core/cluster/replica/replica-inputs-and-effects.ts';
 import { ReplicaMachine } from '../../core/cluster/replica/replica-machine.ts';
 import type { Random } from '../simulation/random.ts';
 import type { VirtualTime } from '../simulation/virtual-time.ts';

@@ -1,8 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { leasesFeatureLevel } from '../../../proto/log/feature-level.ts';
-import { Entry } from '../../../proto/log/log-messages.ts';
-import type { Router } from '../../router/router.ts';
+import { Entry } from '../../../proto/log/protobuf-types.ts';
+import type { Router } from '../../router/router-interface.ts';
 import { Random } from './random.ts';
 import { calmCluster } from './scenarios/calm-cluster.ts';
 import { Simulation } from './simulation.ts';

@@ -1,4 +1,4 @@
-import type { Router } from '../../router/router.ts';
+import type { Router } from '../../router/router-interface.ts';
 import type { Profile } from './profile.ts';
 import type { Random } from './random.ts';
 import type { SimulatedNode } from './simulated-node.ts';

@@ -6,7 +6,7 @@ import {
   type PeerHandlers,
   type PeerNetwork,
   PeerUnreachable,
-} from '../../runtime/membership/peer-network.ts';
+} from '../../runtime/membership/peer-network-types.ts';
 import { ModelNetwork } from '../replication/model-network.ts';
 import { ModelPeerNetwork, type StreamMessage } from './model-peer-network.ts';
 import { ProcessTime } from './process-time.ts';

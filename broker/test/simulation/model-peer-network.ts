@@ -1,7 +1,7 @@
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { PeerMessage } from '../../core/cluster/replica/peer-message.ts';
-import { batchBytesOf } from '../../core/log/row-batch.ts';
+import { batchBytesOf } from '../../core/log/columnar-entry-batch.ts';
 import type { Vitals } from '../../peers/frame-codec.ts';
 import { peerSettings, withLongerPeerTimers } from '../../peers/peer-settings.ts';
 import {
@@ -11,7 +11,7 @@ import {
   type PeerResponse,
   PeerUnreachable,
   type PeerVitals,
-} from '../../runtime/membership/peer-network.ts';
+} from '../../runtime/membership/peer-network-types.ts';
 import type { SnapshotChunk } from '../../runtime/store/snapshot.ts';
 import type { ModelNetwork } from '../replication/model-network.ts';
 import { copyOf } from '../rig/copy-of.ts';

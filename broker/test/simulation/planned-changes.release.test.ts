@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Router } from '../../router/router.ts';
+import type { Router } from '../../router/router-interface.ts';
 import { Random } from './random.ts';
 import { calmCluster } from './scenarios/calm-cluster.ts';
 import type { SimulatedNode } from './simulated-node.ts';

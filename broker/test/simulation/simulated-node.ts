@@ -4,7 +4,7 @@ import type { Coordinator } from '../../coordinator/coordinator.ts';
 import { createStandaloneCoordinator } from '../../coordinator/standalone/standalone-coordinator.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { NodeRouter } from '../../router/node-router.ts';
-import type { Router } from '../../router/router.ts';
+import type { Router } from '../../router/router-interface.ts';
 import { NodeRuntime, type RuntimeOptions } from '../../runtime/node-runtime.ts';
 import { followMachineClock } from '../../runtime/time/follow-machine-clock.ts';
 import { NodeClock } from '../../runtime/time/node-clock.ts';

@@ -1,7 +1,7 @@
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
-import type { Router } from '../../router/router.ts';
+import type { Router } from '../../router/router-interface.ts';
 import type { Ledger } from './checks/ledger.ts';
 import type { TopicLedger } from './checks/topic-ledger.ts';
 import type { Random } from './random.ts';

@@ -14,17 +14,17 @@ import {
   type ServerCluster,
 } from '../inspect-cluster.ts';
 import { inspect, type Server } from '../inspect-server.ts';
-import { interruptingSignals } from '../interruption.ts';
-import { prepareStorageTool } from '../releases.ts';
+import { interruptingSignals } from '../report-stopped-services.ts';
+import { prepareStorageTool } from '../stage-release.ts';
 import { RemoteCommandError } from '../remote-shell.ts';
 import { heldLevelOf } from '../server-files.ts';
 import { judgeFiles, missingFileText, type NodeWithoutFile } from './backup-coverage.ts';
 import { DraftSet, listSets } from './backup-directory.ts';
 import { type BackupSet, backupPathIn, defaultDirectory, verifyFiles } from './backup-set.ts';
 import { requireLaptopSpace } from './free-space.ts';
-import { describeSet, recordBackup } from './last-backup.ts';
+import { describeSet, recordBackup } from './last-backup-record.ts';
 import { runWithWatchdog, type WatchedTask } from './parallel-tasks.ts';
-import { ServerProgress } from './server-progress.ts';
+import { ServerProgress } from './progress-line.ts';
 import { closeInParallel, WorkDirectory } from './work-directory.ts';
 
 /** How long the preparation may take. It uploads the archive to servers of an older release. */

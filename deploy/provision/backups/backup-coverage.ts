@@ -9,7 +9,7 @@
 // `minInSync` nodes, so a file has it if fewer are missing (docs/internals/replication.md, rule
 // 36).
 import { newestRecords } from '../../../broker/core/cluster/recovery/member-metadata.ts';
-import { nodesIn } from '../../../broker/core/cluster/recovery/survey-stores.ts';
+import { nodesIn } from '../../../broker/core/cluster/recovery/combine-store-reports.ts';
 import {
   isMember,
   type VersionedRecord,

@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import type { FileSelection, NodeWithoutFile } from './backup-coverage.ts';
-import type { ServerProgress } from './server-progress.ts';
+import type { ServerProgress } from './progress-line.ts';
 import { type BackupFile, verifyFile } from './verify-backup-file.ts';
 
 export const defaultDirectory = 'backups';

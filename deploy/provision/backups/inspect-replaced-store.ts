@@ -1,6 +1,6 @@
 // Examines the store that a restore replaces. A running node is asked, because it locks its store.
 import type { Server } from '../inspect-server.ts';
-import type { ServerPlan } from '../install.ts';
+import type { ServerPlan } from '../install-on-server.ts';
 import { base64, RemoteCommandError } from '../remote-shell.ts';
 import { installedStoreUrlOf, storeUrlOf } from '../server-files.ts';
 import { nodeSettingsOnly, settingIn } from '../settings-file.ts';

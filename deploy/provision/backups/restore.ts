@@ -7,13 +7,13 @@
 // The nodes with a file start first, and bring the cluster back. The emptied nodes follow, because
 // on their own they would create a new cluster.
 import { installServers, type ProvisionPlan, planChanges } from '../apply-changes.ts';
-import { ownArchive } from '../archives.ts';
+import { ownArchive } from '../find-install-archives.ts';
 import { checkServers } from '../check-servers.ts';
 import { PreflightError, ProvisionError } from '../errors.ts';
 import { isSingle, openCluster, requireAllServers } from '../inspect-cluster.ts';
 import type { Server } from '../inspect-server.ts';
-import { checkSettings, haveSettingsChanged, replaceSettings } from '../install.ts';
-import { recordStarted, recordStopped, stoppedText } from '../interruption.ts';
+import { checkSettings, haveSettingsChanged, replaceSettings } from '../install-on-server.ts';
+import { recordStarted, recordStopped, stoppedText } from '../report-stopped-services.ts';
 import {
   awaitListening,
   awaitReady,
@@ -22,7 +22,7 @@ import {
   start,
   stop,
 } from '../node-services.ts';
-import { installedDirectory, prepareStorageTool } from '../releases.ts';
+import { installedDirectory, prepareStorageTool } from '../stage-release.ts';
 import { base64 } from '../remote-shell.ts';
 import { readServerList } from '../server-list.ts';
 import {
@@ -41,9 +41,9 @@ import { confirmRestore } from './confirm-restore.ts';
 import { requireServerSpace } from './free-space.ts';
 import { examineStore, getsNewStore, type OldStore } from './inspect-replaced-store.ts';
 import { runInParallel } from './parallel-tasks.ts';
-import { recoverCluster, resetZooKeeper } from './recover-cluster.ts';
+import { recoverCluster, resetZooKeeper } from './rebuild-zookeeper-records.ts';
 import { openSet, type RestorableSet } from './restorable-set.ts';
-import { ServerProgress } from './server-progress.ts';
+import { ServerProgress } from './progress-line.ts';
 import { uploadFiles } from './upload-files.ts';
 import { closeInParallel, WorkDirectory } from './work-directory.ts';
 

@@ -10,7 +10,7 @@ import { ProvisionError } from '../errors.ts';
 import { readBytes, sha256 } from '../read-local-files.ts';
 import { backupPathIn } from './backup-set.ts';
 import { runInParallel, runWithWatchdog } from './parallel-tasks.ts';
-import { ServerProgress } from './server-progress.ts';
+import { ServerProgress } from './progress-line.ts';
 import type { BackupFile } from './verify-backup-file.ts';
 import type { WorkDirectory } from './work-directory.ts';
 

@@ -1,4 +1,4 @@
-import { dotsOf } from '../../../tui/screen/terminal/braille.ts';
+import { dotsOf } from '../../../tui/screen/terminal/braille-dot-bits.ts';
 import { graphemes, textWidth } from '../../../tui/screen/terminal/text-width.ts';
 import type { CellRun, Colour } from './terminal-cells.ts';
 

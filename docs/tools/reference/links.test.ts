@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { parse } from 'yaml';
-import { linksOf, withoutSamples } from '../../../deploy/release/markdown-links.ts';
+import { linksOf, withoutSamples } from '../../../deploy/release/list-markdown-links.ts';
 import { eventHelp, eventTable } from '../../../proto/event-table.ts';
 
 function filesIn(directory: string): string[] {

@@ -8,7 +8,7 @@ import {
   topicMessageOptions,
 } from '../../../proto/options.ts';
 import { scheduleOptions } from '../../../proto/schedule-options.ts';
-import { flagName, flagOf } from '../../../tui/commands/option-flags.ts';
+import { flagName, flagOf } from '../../../tui/commands/flags-from-option-tables.ts';
 import { optionFlags } from '../../../tui/commands/parse-arguments.ts';
 import { flagKey, optionValueText } from '../../../tui/text/option-text.ts';
 import { code, page, prose, table } from './markdown.ts';

@@ -5,7 +5,7 @@ import { keyLabel } from '../../../tui/screen/terminal/input-events.ts';
 import { fieldKeys } from '../../../tui/screen/terminal/text-field.ts';
 import { causesSection } from './causes-section.ts';
 import { commandsPage } from './commands-page.ts';
-import { errorCodesPage } from './error-codes-page.ts';
+import { errorCodesPage } from './errors-events-metrics-page.ts';
 import { code, page, prose, table } from './markdown.ts';
 import { optionsSection } from './options-section.ts';
 import { sdkPage } from './sdk-page.ts';

@@ -6,7 +6,7 @@ import {
   fullAdviceText,
   type Reason,
 } from './cause-definition.ts';
-import type { FailureCause } from './comparison/failure-causes.ts';
+import type { FailureCause } from './comparison/failure-cause-types.ts';
 import { allowedWait } from './groups/finding-tolerances.ts';
 import { inLocalTime } from './groups/load-change-text.ts';
 import { queueRowOf } from './groups/verdict.ts';

@@ -9,10 +9,10 @@
 import type { ReplicaCatchUp } from '../replica-catch-up.ts';
 import type { CauseEffect, HarmClass } from './cause-effects.ts';
 import type { CredentialExpiry, HealthProblem, NodeProblem } from './cluster/node-problems.ts';
-import type { FailureCause } from './comparison/failure-causes.ts';
+import type { FailureCause } from './comparison/failure-cause-types.ts';
 import type { WaitFinding } from './comparison/wait-findings.ts';
-import type { GroupHealth } from './groups/group-health.ts';
-import type { Incident } from './incidents/incidents.ts';
+import type { GroupHealth } from './groups/health-facts.ts';
+import type { Incident } from './incidents/incident-types.ts';
 
 /** One finding about a queue or subscription. */
 export interface Reason {

@@ -1,6 +1,6 @@
 // The words and numbers that the sentences of several causes share.
 
-import type { WebhookStop } from './groups/group-health.ts';
+import type { WebhookStop } from './groups/health-facts.ts';
 
 /** The error of a webhook's request that has timed out. */
 export const webhookTimeoutText = 'no answer in time';

@@ -1,4 +1,4 @@
-import { registerStoreTests } from '../../conformance/conformance.ts';
+import { registerStoreTests } from '../../conformance/register-with-uvu.ts';
 import { registerLongLog } from '../../test/long-log.ts';
 import { registerScripts } from '../../test/mysql-scripts.ts';
 import { registerPipelinedCommits } from '../../test/pipelined-commits.ts';

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ignoreUnfinishedRestore } from '../../backups/unfinished-restore.ts';
 import { sql } from '../../generated/sql.ts';
-import { StoreWriter, type WriteOperation, type WriteResult } from '../../queries/log-writer.ts';
+import { StoreWriter, type WriteOperation, type WriteResult } from '../../queries/store-writer.ts';
 import {
   type Boot,
   checkBoot,

@@ -25,7 +25,7 @@ import { withProxy } from '../../../broker/test/rig/network/with-proxy.ts';
 import { missingPackage, testUnless } from '../../../broker/test/rig/test-unless.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { emptySlice, sampleBatch } from '../../conformance/sample-rows.ts';
-import { assertCode } from '../../conformance/suite.ts';
+import { assertCode } from '../../conformance/suite-harness.ts';
 import { openStorage } from '../../open-storage.ts';
 import type { StorageAdapter } from '../../storage-adapter.ts';
 import { withStore } from '../../test/with-store.ts';

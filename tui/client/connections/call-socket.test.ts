@@ -4,7 +4,11 @@ import { Duplex } from 'node:stream';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { decodeCallFrame, encodeCallFrame, frameKinds } from '../../../proto/calls/call-frames.ts';
-import { buildWebSocketFrame, callSocket, opcodes } from '../../../proto/calls/call-socket.ts';
+import {
+  buildWebSocketFrame,
+  callSocket,
+  opcodes,
+} from '../../../proto/calls/websocket-framing.ts';
 import { withClock } from '../test/with-clock.ts';
 import type { MessageCall, NodePool, SocketTry } from '../transport/message-call.ts';
 import { exchangeOnSocket } from '../transport/socket-exchange.ts';

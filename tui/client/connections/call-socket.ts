@@ -5,7 +5,7 @@ import {
   callSocket,
   opcodes,
   WebSocketReader,
-} from '../../../proto/calls/call-socket.ts';
+} from '../../../proto/calls/websocket-framing.ts';
 import { CallResponseReader } from '../../../proto/calls/response-reader.ts';
 import { keepPayloadText } from '../receive/payload-bytes.ts';
 import { ExchangeError } from '../transport/http-exchange.ts';

@@ -8,7 +8,7 @@ import * as assert from 'uvu/assert';
 import { makeDevCertificates } from '../../../broker/admin/dev-certificates.ts';
 import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-directory.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
-import { callSocket } from '../../../proto/calls/call-socket.ts';
+import { callSocket } from '../../../proto/calls/websocket-framing.ts';
 import { ScriptedSockets } from '../test/scripted-sockets.ts';
 import { AdaptiveTimeoutConnectors } from './adaptive-timeout-connectors.ts';
 import { upgradeToWebSocket } from './websocket-upgrade.ts';

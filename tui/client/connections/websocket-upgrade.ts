@@ -1,6 +1,6 @@
 import { createHash, randomBytes } from 'node:crypto';
 import type { Socket } from 'node:net';
-import { acceptKeyOf, callSocket } from '../../../proto/calls/call-socket.ts';
+import { acceptKeyOf, callSocket } from '../../../proto/calls/websocket-framing.ts';
 import { userAgent } from '../transport/http-exchange.ts';
 import type { AdaptiveTimeoutConnectors } from './adaptive-timeout-connectors.ts';
 import { CallSocket } from './call-socket.ts';

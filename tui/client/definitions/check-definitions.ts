@@ -10,7 +10,7 @@ import { parseRate, rateRule } from '../../../proto/shared/text/parse-rate.ts';
 import { parseByteSize } from '../../../proto/shared/text/parse-size.ts';
 import { parseStartPosition, startRule } from '../../../proto/shared/text/parse-start-position.ts';
 import { parseDurationMs } from '../../../proto/shared/text/parse-time.ts';
-import { grantPatternProblem } from '../../../proto/shared/text/topics/address-pattern.ts';
+import { grantPatternProblem } from '../../../proto/shared/text/topics/grant-address-pattern.ts';
 import { webhookHeadersProblem } from '../../../proto/shared/text/webhook-headers.ts';
 import type { Issue } from '../chasqui-error.ts';
 import {
@@ -29,7 +29,7 @@ import {
   storedFilter,
   unsetValue,
 } from './definition-schema.ts';
-import { canonicalMessage, isExactJson } from './schedule-message.ts';
+import { canonicalMessage, isExactJson } from './normalize-schedule-message.ts';
 
 export interface CheckedDefinitions {
   /** The valid part of the input. Durations are milliseconds, and sizes are bytes. */

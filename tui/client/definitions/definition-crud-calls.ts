@@ -20,7 +20,7 @@ import { retryIfResponseLost } from '../transport/retry-lost-response.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import type { DefinitionItem, DefinitionKind } from './definition-schema.ts';
 import type { ExistingDefinition } from './plan-changes.ts';
-import { canonicalMessage, outgoingMessage } from './schedule-message.ts';
+import { canonicalMessage, outgoingMessage } from './normalize-schedule-message.ts';
 
 /** The parts of a client that definitions use. */
 export interface DefinitionClients {

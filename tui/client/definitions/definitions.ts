@@ -26,7 +26,7 @@ import {
   planChanges,
   referencedKeys,
 } from './plan-changes.ts';
-import { Secret } from './secret.ts';
+import { Secret } from './redacted-secret.ts';
 
 export interface PlanOptions extends CallOptions {
   /**

@@ -1,7 +1,10 @@
 // Compares definitions with a broker's. It does no I/O.
 
 import { deadChainOf, withImpliedOptions } from '../../../proto/options.ts';
-import { everyUser, nameOfPattern } from '../../../proto/shared/text/topics/address-pattern.ts';
+import {
+  everyUser,
+  nameOfPattern,
+} from '../../../proto/shared/text/topics/grant-address-pattern.ts';
 import { firstLevel, reservedTopic } from '../../../proto/shared/text/topics/mqtt-names.ts';
 import {
   type DefinitionItem,
@@ -18,7 +21,7 @@ import {
   unsetValue,
   withoutDefaults,
 } from './definition-schema.ts';
-import { isSecretSent, Secret } from './secret.ts';
+import { isSecretSent, Secret } from './redacted-secret.ts';
 import { fieldsToTakeOver } from './takeover-fields.ts';
 
 export interface FieldChange {

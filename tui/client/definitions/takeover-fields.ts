@@ -1,4 +1,4 @@
-import type { WebhookStop } from '../../../proto/shared/diagnosis/groups/group-health.ts';
+import type { WebhookStop } from '../../../proto/shared/diagnosis/groups/health-facts.ts';
 import type { DefinitionItem } from './definition-schema.ts';
 
 /**

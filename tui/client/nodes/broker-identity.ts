@@ -10,7 +10,7 @@ import {
   identityFeatureLevel,
   parseIdentity,
   standaloneTimeline,
-} from '../../../proto/http/broker-identity.ts';
+} from '../../../proto/http/broker-identity-header.ts';
 
 /**
  * The result of checking a learned address. With `unproven`, nothing speaks against the address,

@@ -1,4 +1,4 @@
-import { distrustReasons, identityText } from '../../../proto/http/broker-identity.ts';
+import { distrustReasons, identityText } from '../../../proto/http/broker-identity-header.ts';
 import { limits } from '../../../proto/limits.ts';
 import { withoutSecrets } from '../../../proto/shared/text/redact-secrets.ts';
 import { ChasquiError } from '../chasqui-error.ts';

@@ -1,4 +1,4 @@
-import { distrustReasons, identityHeader } from '../../../proto/http/broker-identity.ts';
+import { distrustReasons, identityHeader } from '../../../proto/http/broker-identity-header.ts';
 import { clusterPaths } from '../../../proto/http/paths.ts';
 import type { OpenPool } from '../connections/connection-pool.ts';
 import {

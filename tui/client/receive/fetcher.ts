@@ -1,7 +1,7 @@
 import type { Delivery, ReceiveRequest } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
 import { ChasquiError } from '../chasqui-error.ts';
-import { GroupMessages } from '../resources/group-messages.ts';
+import { GroupMessages } from '../resources/receive-settle-browse-calls.ts';
 import type { AbortSignalLike } from '../transport/light-abort-controller.ts';
 import { RetryBudget, type RetryBudgetOptions } from '../transport/retry-budget.ts';
 

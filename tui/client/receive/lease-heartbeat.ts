@@ -3,13 +3,13 @@ import { limits } from '../../../proto/limits.ts';
 import { encodeUtf8 } from '../../../proto/shared/bytes.ts';
 import { HighChurnMap } from '../../../proto/shared/high-churn-map.ts';
 import { ChasquiError, errorOfItem } from '../chasqui-error.ts';
-import type { GroupMessages } from '../resources/group-messages.ts';
+import type { GroupMessages } from '../resources/receive-settle-browse-calls.ts';
 import { encodeJson, invalidFieldError } from '../send/encode-json.ts';
 import { LightAbortController } from '../transport/light-abort-controller.ts';
 import { callAfter } from '../transport/timers.ts';
 import { cancellationError, type Interruption, JobRun, lostLeaseError } from '../worker/job-run.ts';
 import { activeHeartbeats, isSelfSettled } from '../worker/self-settled-jobs.ts';
-import { canContinueUnder } from './lease-continuation.ts';
+import { canContinueUnder } from './lease-continuation-rule.ts';
 import { ReceivedMessage } from './received-message.ts';
 
 /** A lease in the heartbeat. Its times are in `performance.now()` ms, not by the node's clock. */

@@ -1,10 +1,10 @@
 import type { Settled } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
-import type { GroupMessages } from '../resources/group-messages.ts';
+import type { GroupMessages } from '../resources/receive-settle-browse-calls.ts';
 import type { AbortSignalLike } from '../transport/light-abort-controller.ts';
 import { Fetcher, type FetcherOptions } from './fetcher.ts';
 import type { GroupOwnerGuard } from './group-owner-guard.ts';
-import { PendingHolds } from './pending-holds.ts';
+import { PendingHolds } from './pending-nack-holds.ts';
 import { ReceivedMessage } from './received-message.ts';
 import type { Settlement } from './settlement.ts';
 import type { Settler } from './settler.ts';

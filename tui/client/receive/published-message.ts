@@ -1,6 +1,6 @@
 import type { FeedMessage as FeedMessageJson } from '../../../proto/http/feeds.ts';
 import { decodeUtf8, joinBytes } from '../../../proto/shared/bytes.ts';
-import { jobNameOf } from '../../../proto/shared/text/job-name.ts';
+import { jobNameOf } from '../../../proto/shared/text/job-name-header.ts';
 import { parseWithBigints } from '../../../proto/shared/text/json/json-format.ts';
 import { knownOptions } from '../unknown-option-checks.ts';
 import { makeAssignable } from './assignable-getters.ts';

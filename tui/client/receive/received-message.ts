@@ -1,4 +1,4 @@
-import { holdScopes } from '../../../proto/holds.ts';
+import { holdScopes } from '../../../proto/nack-hold-types.ts';
 import type { Delivery, Settled } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
 import { type AckOptions, encodeResult } from '../resources/job-results.ts';

@@ -1,6 +1,6 @@
-import type { HoldScope } from '../../../proto/holds.ts';
+import type { HoldScope } from '../../../proto/nack-hold-types.ts';
 import type { EncodedResult } from '../resources/job-results.ts';
-import type { DeliveredMessage } from './lease-continuation.ts';
+import type { DeliveredMessage } from './lease-continuation-rule.ts';
 
 /** A consumer's action on one leased message: ack, nack, reject, extend or release. */
 export type Settlement = { readonly late?: true } & (

@@ -2,14 +2,14 @@ import type { Settled, SettleRefused, SettleRequest } from '../../../proto/http/
 import { limits } from '../../../proto/limits.ts';
 import { HighChurnMap } from '../../../proto/shared/high-churn-map.ts';
 import { ChasquiError, errorOfItem } from '../chasqui-error.ts';
-import { GroupMessages, releaseTimeoutMs } from '../resources/group-messages.ts';
+import { GroupMessages, releaseTimeoutMs } from '../resources/receive-settle-browse-calls.ts';
 import { Batcher } from '../send/batcher.ts';
 import { type Backoff, backoffMs } from '../transport/backoff.ts';
 import { LightAbortController } from '../transport/light-abort-controller.ts';
 import { isTemporaryRefusal, mayHaveHappened } from '../transport/retry-rules.ts';
 import { callAfter, sleep } from '../transport/timers.ts';
 import { cancellationError } from '../worker/job-run.ts';
-import { canContinueUnder, type DeliveredMessage } from './lease-continuation.ts';
+import { canContinueUnder, type DeliveredMessage } from './lease-continuation-rule.ts';
 import { LeaseHeartbeat } from './lease-heartbeat.ts';
 import type { Settlement } from './settlement.ts';
 

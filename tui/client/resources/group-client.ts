@@ -19,7 +19,7 @@ import type {
 import type { Postponement } from '../../../proto/http/search-matches.ts';
 import { limits } from '../../../proto/limits.ts';
 import type { Reason } from '../../../proto/shared/diagnosis/groups/verdict.ts';
-import type { Incident } from '../../../proto/shared/diagnosis/incidents/incidents.ts';
+import type { Incident } from '../../../proto/shared/diagnosis/incidents/incident-types.ts';
 import type { ReceiveOptions } from '../receive/fetcher.ts';
 import { type GroupIdentity, GroupOwnerGuard } from '../receive/group-owner-guard.ts';
 import type { PayloadValidator } from '../receive/payload-schema.ts';
@@ -47,13 +47,13 @@ import type {
   DeleteMatchesOptions,
   Matches,
   PostponeOptions,
-} from './group-matches.ts';
+} from './message-search-actions.ts';
 import {
   GroupMessages,
   type RetryOptions,
   type SearchOptions,
   type TakeBackOptions,
-} from './group-messages.ts';
+} from './receive-settle-browse-calls.ts';
 import { Groups, type WhyOptions } from './groups.ts';
 import { type RedriveOptions, type RedriveStep, redriveDeadLetters } from './redrive-at-rate.ts';
 

@@ -13,7 +13,7 @@ import type {
 import type { UpdatePreview } from '../../../proto/http/update-preview.ts';
 import { deletingOptionsIn } from '../../../proto/options.ts';
 import type { Reason } from '../../../proto/shared/diagnosis/groups/verdict.ts';
-import type { Incident } from '../../../proto/shared/diagnosis/incidents/incidents.ts';
+import type { Incident } from '../../../proto/shared/diagnosis/incidents/incident-types.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { encodeJson } from '../send/encode-json.ts';
 import { type AuthorizedCalls, RestCalls } from '../transport/authorized-calls.ts';
@@ -24,8 +24,8 @@ import {
   type MethodUsage,
   refuseUnknownOptions,
 } from '../unknown-option-checks.ts';
-import { GroupMessages } from './group-messages.ts';
-import { explainMissingIncidents, fetchDefinition } from './older-node-fallbacks.ts';
+import { GroupMessages } from './receive-settle-browse-calls.ts';
+import { explainMissingIncidents, fetchDefinition } from './older-node-errors.ts';
 import { previewUpdate } from './preview-update.ts';
 
 export interface WhyOptions extends CallOptions {

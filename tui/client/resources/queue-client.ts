@@ -1,9 +1,9 @@
-import type { CancelPrefixResult, CancelResult } from '../../../proto/http/jobs.ts';
+import type { CancelPrefixResult, CancelResult } from '../../../proto/http/unique-jobs.ts';
 import type { Receipt } from '../../../proto/http/messages.ts';
 import type { Queue } from '../../../proto/http/queues.ts';
 import type { FeedMessage, FeedOptions, OpenFeed } from '../receive/follow-feed.ts';
 import type { PayloadValidator } from '../receive/payload-schema.ts';
-import { type SendOne, sendToQueue, withBackpressure } from '../send/buffer-messages.ts';
+import { type SendOne, sendToQueue, withBackpressure } from '../send/add-to-send-buffer.ts';
 import { isMessageField, type OutgoingMessage } from '../send/outgoing-message.ts';
 import {
   type EndedReceipt,
@@ -22,7 +22,7 @@ import {
 } from '../unknown-option-checks.ts';
 import { recordCancelPrefix } from '../worker/self-settled-jobs.ts';
 import { GroupClient, type GroupDependencies } from './group-client.ts';
-import type { Messages } from './messages.ts';
+import type { Messages } from './low-level-message-calls.ts';
 import type { NamedQueue } from './named-job-types.ts';
 import type { CancelPrefixOptions, Job, Queues } from './queues.ts';
 

@@ -3,7 +3,7 @@ import type {
   CancelResult,
   Job as JobJson,
   PrefixCount,
-} from '../../../proto/http/jobs.ts';
+} from '../../../proto/http/unique-jobs.ts';
 import type { MessageEnd } from '../../../proto/http/message-results.ts';
 import type { CopyRequest, CopyResults } from '../../../proto/http/messages.ts';
 import { queuePaths } from '../../../proto/http/paths.ts';
@@ -23,7 +23,7 @@ import {
 } from './create-if-not-exists.ts';
 import { Groups } from './groups.ts';
 import { decodeEndedMessage } from './job-results.ts';
-import { explainMissingRoute } from './older-node-fallbacks.ts';
+import { explainMissingRoute } from './older-node-errors.ts';
 
 /** The state of a job that was found by its dedup id. */
 export interface Job<Result = unknown> extends Omit<JobJson, 'result' | 'resultBase64'> {

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { ChasquiError } from '../chasqui-error.ts';
-import { matchPages } from './group-matches.ts';
+import { matchPages } from './message-search-actions.ts';
 import { type RedriveJob, redriveAtRate } from './redrive-at-rate.ts';
 
 interface Call {

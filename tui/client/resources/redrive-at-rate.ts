@@ -1,6 +1,6 @@
 import { sleep } from '../transport/timers.ts';
 import { callOptions, knownOptions, type MethodUsage } from '../unknown-option-checks.ts';
-import { type IdPage, matchPages, type PageRequest } from './group-matches.ts';
+import { type IdPage, matchPages, type PageRequest } from './message-search-actions.ts';
 import type { Groups } from './groups.ts';
 import { type JobClock, retryDuringOutage, waitUntil } from './retry-during-outage.ts';
 

@@ -7,7 +7,7 @@ import type {
   SchedulePage,
 } from '../../../proto/http/schedules.ts';
 import { missingNameError } from '../chasqui-error.ts';
-import { canonicalMessage } from '../definitions/schedule-message.ts';
+import { canonicalMessage } from '../definitions/normalize-schedule-message.ts';
 import { encodeJson } from '../send/encode-json.ts';
 import { encodeMessage, type OutgoingMessage } from '../send/outgoing-message.ts';
 import { payloadField } from '../send/send-body.ts';

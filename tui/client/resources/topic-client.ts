@@ -8,12 +8,15 @@ import type {
   TopicOptionsPatch,
 } from '../../../proto/http/topics.ts';
 import { firstLevel } from '../../../proto/shared/text/topics/mqtt-names.ts';
-import { filterHint, startsWithOneLevel } from '../../../proto/shared/text/topics/topic-filter.ts';
+import {
+  filterHint,
+  startsWithOneLevel,
+} from '../../../proto/shared/text/topics/topic-relative-filter.ts';
 import { missingNameError } from '../chasqui-error.ts';
 import type { FeedMessage, FeedOptions, OpenFeed } from '../receive/follow-feed.ts';
 import type { PayloadValidator } from '../receive/payload-schema.ts';
 import { PublishedMessage } from '../receive/published-message.ts';
-import { type SendOne, sendAll } from '../send/buffer-messages.ts';
+import { type SendOne, sendAll } from '../send/add-to-send-buffer.ts';
 import { isMessageField, type OutgoingMessage } from '../send/outgoing-message.ts';
 import type { Sender } from '../send/sender.ts';
 import type { CallOptions } from '../transport/transport.ts';

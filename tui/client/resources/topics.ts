@@ -19,7 +19,7 @@ import type {
 } from '../../../proto/http/topics.ts';
 import type { UpdatePreview } from '../../../proto/http/update-preview.ts';
 import { deletingOptionsIn } from '../../../proto/options.ts';
-import { withTopicName } from '../../../proto/shared/text/topics/topic-filter.ts';
+import { withTopicName } from '../../../proto/shared/text/topics/topic-relative-filter.ts';
 import { ChasquiError, missingNameError } from '../chasqui-error.ts';
 import { encodeJson } from '../send/encode-json.ts';
 import { RestCalls } from '../transport/authorized-calls.ts';
@@ -31,7 +31,7 @@ import {
   knownCreateOptions,
   lacksName,
 } from './create-if-not-exists.ts';
-import { fetchDefinition } from './older-node-fallbacks.ts';
+import { fetchDefinition } from './older-node-errors.ts';
 import { previewUpdate } from './preview-update.ts';
 
 export const removeTopicOptions = { withSubscriptions: true, asOf: true } as const;

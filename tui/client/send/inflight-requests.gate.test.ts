@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { packedBatchType } from '../../../proto/calls/packed-batch.ts';
+import { packedBatchType } from '../../../proto/calls/packed-batch-media-types.ts';
 import { messagePaths } from '../../../proto/http/paths.ts';
 import type { Chasqui } from '../chasqui.ts';
 import { connect } from '../connect.ts';

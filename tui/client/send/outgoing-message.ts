@@ -13,7 +13,7 @@ import {
   joinBytes,
   utf8Length,
 } from '../../../proto/shared/bytes.ts';
-import { jobNameHeader } from '../../../proto/shared/text/job-name.ts';
+import { jobNameHeader } from '../../../proto/shared/text/job-name-header.ts';
 import { isJsonContent } from '../../../proto/shared/text/json/json-scan.ts';
 import { parseTime } from '../../../proto/shared/text/parse-time.ts';
 import { ChasquiError } from '../chasqui-error.ts';

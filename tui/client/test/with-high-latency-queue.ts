@@ -1,5 +1,5 @@
 import { mock } from 'node:test';
-import { GroupMessages } from '../resources/group-messages.ts';
+import { GroupMessages } from '../resources/receive-settle-browse-calls.ts';
 import { nextTick, sleep } from '../transport/timers.ts';
 import type { ScriptedRequest } from './scripted-node.ts';
 import type { ScriptedQueue } from './scripted-queue.ts';

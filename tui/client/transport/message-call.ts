@@ -1,4 +1,4 @@
-import { packedBatchType } from '../../../proto/calls/packed-batch.ts';
+import { packedBatchType } from '../../../proto/calls/packed-batch-media-types.ts';
 import type { Problem } from '../../../proto/http/common-schemas.ts';
 import { messagePaths, queuePaths, subscriptionPaths } from '../../../proto/http/paths.ts';
 import type { ConnectionPool } from '../connections/connection-pool.ts';

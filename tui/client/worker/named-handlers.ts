@@ -1,4 +1,4 @@
-import { jobNameHeader } from '../../../proto/shared/text/job-name.ts';
+import { jobNameHeader } from '../../../proto/shared/text/job-name-header.ts';
 import { invalidFieldError } from '../send/encode-json.ts';
 import { type Handler, Reject } from './worker.ts';
 

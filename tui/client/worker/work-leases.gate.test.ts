@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import type { ChasquiError } from '../chasqui-error.ts';
 import type { ReceivedMessage } from '../receive/received-message.ts';
-import { GroupMessages } from '../resources/group-messages.ts';
+import { GroupMessages } from '../resources/receive-settle-browse-calls.ts';
 import { gate } from '../test/gate.ts';
 import { problem, type Script, type ScriptedRequest } from '../test/scripted-node.ts';
 import { ScriptedQueue } from '../test/scripted-queue.ts';

@@ -6,7 +6,7 @@ import type { LeaseHeartbeat } from '../receive/lease-heartbeat.ts';
 import { type Prefetcher, releaseAll } from '../receive/prefetcher.ts';
 import { ReceivedMessage, requireIntegerInRange } from '../receive/received-message.ts';
 import type { Settler } from '../receive/settler.ts';
-import { releaseTimeoutMs } from '../resources/group-messages.ts';
+import { releaseTimeoutMs } from '../resources/receive-settle-browse-calls.ts';
 import type { AckOptions } from '../resources/job-results.ts';
 import { invalidFieldError } from '../send/encode-json.ts';
 import { traceJob } from '../tracing.ts';
@@ -20,7 +20,7 @@ import {
   onAbort,
   sleep,
 } from '../transport/timers.ts';
-import { startInOwnTick, startInThisTick } from './handler-scheduler.ts';
+import { startInOwnTick, startInThisTick } from './handler-time-slicing.ts';
 import { interruptionError, JobContext, type JobOutcome, JobRun } from './job-run.ts';
 import { PrefetchSizer, staleMs } from './prefetch-sizer.ts';
 import { callbackGraceMs, RunningCallbacks } from './running-callbacks.ts';

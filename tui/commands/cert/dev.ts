@@ -4,7 +4,7 @@ import { defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { repeated, text } from '../option.ts';
 import { details, text as textView } from '../print/output-view.ts';
-import { hostOf } from '../serve/certificate-hosts.ts';
+import { hostOf } from '../serve/certificate-host-check.ts';
 import { type FollowUpCommands, followUpCommands } from './follow-up-commands.ts';
 
 interface NodeFiles {

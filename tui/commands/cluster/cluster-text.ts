@@ -11,7 +11,7 @@ import {
   moveProgressText,
   movesOf,
   replicaProgressText,
-} from '../../operations/cluster/move-progress.ts';
+} from '../../operations/cluster/move-progress-text.ts';
 import { bytesText, countText } from '../../text/number-text.ts';
 import { details } from '../print/output-view.ts';
 import { drainText } from './drain-progress.ts';

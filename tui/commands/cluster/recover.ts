@@ -8,7 +8,7 @@ import { confirmFlag } from '../confirm.ts';
 import { duration, flag, repeated, text as textOption } from '../option.ts';
 import { details, text } from '../print/output-view.ts';
 import { withStartErrors } from '../serve/run-node.ts';
-import { readClusterAccess, zooKeeperAccessOptions } from './zookeeper-access.ts';
+import { readClusterAccess, zooKeeperAccessOptions } from './zookeeper-access-options.ts';
 
 const waitMs = 20_000;
 /** The most names that the text lists in one line. The JSON has all. */

@@ -4,7 +4,7 @@ import { one } from '../option.ts';
 import { text } from '../print/output-view.ts';
 import { readSecret } from '../serve/cluster-options.ts';
 import { withStartErrors } from '../serve/run-node.ts';
-import { readClusterAccess, zooKeeperAccessOptions } from './zookeeper-access.ts';
+import { readClusterAccess, zooKeeperAccessOptions } from './zookeeper-access-options.ts';
 
 export const replaceSecret = defineCommand({
   name: 'cluster replace-secret',

@@ -4,7 +4,7 @@ import {
   minInSyncAfterRaise,
   replicationFactorMax,
   tooFewNodesText,
-} from '../../../proto/shared/replication-factor.ts';
+} from '../../../proto/shared/replication-factor-rules.ts';
 import type { ClusterSettings } from '../../client/client.ts';
 import { omitUndefined } from '../../operations/omit-undefined.ts';
 import { durationText, sizeText } from '../../text/number-text.ts';

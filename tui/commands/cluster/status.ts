@@ -1,5 +1,5 @@
 import { type ClusterReport, fetchClusterReport } from '../../operations/cluster/cluster-report.ts';
-import { movesOf, replicaProgressText } from '../../operations/cluster/move-progress.ts';
+import { movesOf, replicaProgressText } from '../../operations/cluster/move-progress-text.ts';
 import { defineCommand } from '../command.ts';
 import { flag } from '../option.ts';
 import { text, withCommandHints } from '../print/output-view.ts';

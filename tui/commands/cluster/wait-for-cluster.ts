@@ -12,7 +12,7 @@ import {
   moveProgressText,
   movesOf,
   remainingText,
-} from '../../operations/cluster/move-progress.ts';
+} from '../../operations/cluster/move-progress-text.ts';
 import { commaCountText } from '../../text/number-text.ts';
 import type { CommandContext } from '../command.ts';
 import {

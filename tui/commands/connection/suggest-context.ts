@@ -21,7 +21,7 @@ export async function suggestOtherContext(
     return undefined;
   }
   const { probeNode } = await import('../contexts/probe-node.ts');
-  const { hasNodeAddress } = await import('./login-context.ts');
+  const { hasNodeAddress } = await import('./choose-login-context.ts');
   const { current, contexts } = await new ContextStore().read();
   const silent = current === undefined ? undefined : contexts[current];
   if (silent === undefined) {

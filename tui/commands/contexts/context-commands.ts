@@ -1,6 +1,6 @@
 import { type ContextMark, ContextStore, contextColors } from '../../client/internal.ts';
 import { hasErrorCode } from '../../operations/has-error-code.ts';
-import { type ListedContext, listContexts } from '../../operations/saved-contexts.ts';
+import { type ListedContext, listContexts } from '../../operations/list-saved-contexts.ts';
 import { defineCommand } from '../command.ts';
 import { type CommandErrorCode, usageError } from '../command-error.ts';
 import { confirmFlag } from '../confirm.ts';

@@ -5,8 +5,8 @@ import { ContextStore, readCaCertificates, type SavedContexts } from '../../clie
 import type { CommandTarget } from '../../text/suggested-commands.ts';
 import { usageError } from '../command-error.ts';
 import { FieldError } from '../command-form.ts';
-import { hasNodeAddress, unusedContextName } from '../connection/login-context.ts';
-import { connectionProblemOf } from '../print/connection-problems.ts';
+import { hasNodeAddress, unusedContextName } from '../connection/choose-login-context.ts';
+import { connectionProblemOf } from '../print/connection-error-advice.ts';
 import { checkContextName } from './manage-contexts.ts';
 import { parseTypedAddresses } from './parse-addresses.ts';
 import { probeNode } from './probe-node.ts';

@@ -25,11 +25,7 @@ import { sizeText } from '../../text/number-text.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { readAtMost, readFile } from '../parse/read-payload.ts';
-import {
-  type DefinitionsConverter,
-  invalidFileError,
-  type SkippedItem,
-} from './definitions-converter.ts';
+import { type DefinitionsConverter, invalidFileError, type SkippedItem } from './converter-base.ts';
 import { fromMosquitto } from './mosquitto.ts';
 import { type MosquittoFiles, readMosquittoFiles } from './mosquitto-files.ts';
 import { fromRabbitMq, isRabbitMq } from './rabbitmq.ts';

@@ -9,7 +9,7 @@ import {
 } from '../../client/internal.ts';
 import { durationText, sizeText } from '../../text/number-text.ts';
 import { safeText } from '../../text/safe-text.ts';
-import type { SkippedItem } from './definitions-converter.ts';
+import type { SkippedItem } from './converter-base.ts';
 
 /** A line of `defs diff` or `defs apply`. `at` is the `file:line` of its definition. */
 export type ChangeRow = (Omit<Change, 'path'> | Omit<SkippedItem, 'path'>) & {

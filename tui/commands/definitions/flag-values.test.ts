@@ -6,7 +6,7 @@ import { groupOptions, newTopicOptions } from '../../../proto/options.ts';
 import { quotaSettings } from '../../../proto/quotas.ts';
 import { scheduleMessageOptions, scheduleOptions } from '../../../proto/schedule-options.ts';
 import { parseFieldValue } from '../../client/internal.ts';
-import { flagOf } from '../option-flags.ts';
+import { flagOf } from '../flags-from-option-tables.ts';
 
 const tables = [
   groupOptions,

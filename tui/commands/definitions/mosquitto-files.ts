@@ -2,7 +2,7 @@
 // its passwords.
 import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, resolve, sep } from 'node:path';
-import { invalidFileError } from './definitions-converter.ts';
+import { invalidFileError } from './converter-base.ts';
 
 /** A line that is neither empty nor a comment. `at` is its `file:line`. */
 export interface MosquittoLine {

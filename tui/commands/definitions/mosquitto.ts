@@ -10,17 +10,17 @@ import {
   everyUser,
   isAddressPattern,
   topicOfPattern,
-} from '../../../proto/shared/text/topics/address-pattern.ts';
+} from '../../../proto/shared/text/topics/grant-address-pattern.ts';
 import type { DefinitionSet } from '../../client/client.ts';
 import { type DefinitionItem, type DefinitionKind, itemsOf, keyOf } from '../../client/internal.ts';
-import { DefinitionsConverter, manualGrantText } from './definitions-converter.ts';
+import { DefinitionsConverter, manualGrantText } from './converter-base.ts';
 import type { MosquittoFiles, MosquittoLine, MosquittoSetting } from './mosquitto-files.ts';
 import {
   allowsAnonymous,
   anonymous,
   skippedSettings,
   unknownAccessSetting,
-} from './mosquitto-settings.ts';
+} from './mosquitto-skipped-settings.ts';
 
 /** A `topic` or `pattern` line. */
 interface Rule {

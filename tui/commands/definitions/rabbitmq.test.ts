@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { SkippedItem } from './definitions-converter.ts';
+import type { SkippedItem } from './converter-base.ts';
 import { fromRabbitMq, isRabbitMq } from './rabbitmq.ts';
 import { grantPatterns } from './rabbitmq-policies-and-permissions.ts';
 

@@ -3,7 +3,7 @@ import type { Permission } from '../../../proto/access-table.ts';
 import { limits } from '../../../proto/limits.ts';
 import { deadChainOf } from '../../../proto/options.ts';
 import { type DefinitionItem, type DefinitionKind, isMapping } from '../../client/internal.ts';
-import { DefinitionsConverter, manualGrantText } from './definitions-converter.ts';
+import { DefinitionsConverter, manualGrantText } from './converter-base.ts';
 import { type DeadLetterRoute, deadLetterQueueOf } from './rabbitmq-dead-letters.ts';
 import {
   grantPatterns,

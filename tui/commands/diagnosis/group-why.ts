@@ -8,7 +8,12 @@ import { defineCommand, isHumanReadable } from '../command.ts';
 import type { GroupKind } from '../groups/group-kind.ts';
 import { text } from '../print/output-view.ts';
 import { fetchReaderPermissions } from './advice-lines.ts';
-import { type AdvisedReason, declareNormalLines, reasonText, withAdvice } from './cause-advice.ts';
+import {
+  type AdvisedReason,
+  declareNormalLines,
+  reasonText,
+  withAdvice,
+} from './group-findings-advice.ts';
 import { pastFlag, pastIncidentText } from './past-incidents.ts';
 import { warnSlowComparison } from './timeout-advice.ts';
 

@@ -1,12 +1,12 @@
 // The option `--past` of the `why` commands.
 
 import type { BrokerIncident, Incident } from '../../client/client.ts';
-import { groupNameOf } from '../../operations/diagnosis/group-findings.ts';
+import { groupNameOf } from '../../operations/diagnosis/add-findings-to-cause.ts';
 import { commaCountText } from '../../text/number-text.ts';
 import { incidentLines, incidentText, noIncidentText } from '../../text/past-incident-text.ts';
 import type { CommandContext } from '../command.ts';
 import { flag } from '../option.ts';
-import { indentedBlock } from './cause-advice.ts';
+import { indentedBlock } from './group-findings-advice.ts';
 
 export const pastFlag = flag('List recent incidents (lateness or failures) with their causes');
 

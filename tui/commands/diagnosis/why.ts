@@ -5,7 +5,7 @@ import type {
   BrokerCausesQuery,
   BrokerIncident,
 } from '../../client/client.ts';
-import { fetchBrokerCauses } from '../../operations/diagnosis/broker-causes.ts';
+import { fetchBrokerCauses } from '../../operations/diagnosis/fetch-broker-causes.ts';
 import { fetchCurrentIncidents } from '../../operations/diagnosis/current-incidents.ts';
 import { hasErrorCode } from '../../operations/has-error-code.ts';
 import { commaCountText } from '../../text/number-text.ts';
@@ -14,7 +14,7 @@ import { CommandError, usageError } from '../command-error.ts';
 import { flag, integer, optional } from '../option.ts';
 import { text } from '../print/output-view.ts';
 import { commandLine } from './advice-lines.ts';
-import { type AdvisedCause, causeText, withFindings } from './cause-text.ts';
+import { type AdvisedCause, causeText, withFindings } from './broker-cause-findings.ts';
 import { incidentTexts } from './incident-text.ts';
 import { brokerIncidents, pastFlag, pastIncidentText } from './past-incidents.ts';
 import { timeoutAdviceText } from './timeout-advice.ts';

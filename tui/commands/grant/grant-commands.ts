@@ -7,7 +7,7 @@ import {
   everyUser,
   isAddressPattern,
   topicOfPattern,
-} from '../../../proto/shared/text/topics/address-pattern.ts';
+} from '../../../proto/shared/text/topics/grant-address-pattern.ts';
 import type { AccessDecision, CallOptions, Chasqui, Grant } from '../../client/client.ts';
 import { omitUndefined } from '../../operations/omit-undefined.ts';
 import { paginate } from '../../operations/paginate.ts';

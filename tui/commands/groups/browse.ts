@@ -1,6 +1,6 @@
-import { jobNameOf } from '../../../proto/shared/text/job-name.ts';
+import { jobNameOf } from '../../../proto/shared/text/job-name-header.ts';
 import type { BrowsedMessage, FinishedMessage, FinishedQuery } from '../../client/client.ts';
-import type { GroupDescription } from '../../operations/group-description.ts';
+import type { GroupDescription } from '../../operations/unsettled-count.ts';
 import { readableResult } from '../../payloads/decoded-text.ts';
 import { deadReasonText } from '../../text/message-event-text.ts';
 import { ageText } from '../../text/number-text.ts';

@@ -9,7 +9,7 @@ import {
   Settler,
   sleep,
 } from '../../client/internal.ts';
-import type { GroupDescription } from '../../operations/group-description.ts';
+import type { GroupDescription } from '../../operations/unsettled-count.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 

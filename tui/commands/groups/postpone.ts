@@ -7,9 +7,9 @@ import { parseRate, smoothRate } from '../../../proto/shared/text/parse-rate.ts'
 import {
   ruleSearchProblem,
   ruleSearchWarning,
-} from '../../../proto/shared/text/search/postpone-rule-search.ts';
+} from '../../../proto/shared/text/search/check-postpone-search.ts';
 import type { Matches, Postponement } from '../../client/client.ts';
-import type { GroupDescription } from '../../operations/group-description.ts';
+import type { GroupDescription } from '../../operations/unsettled-count.ts';
 import {
   clockText,
   commaCountText,
@@ -29,7 +29,7 @@ import { ProgressLine } from '../print/progress-line.ts';
 import { printNoMatchAdvice } from '../print/search-progress.ts';
 import { needsPermission } from '../resource-commands.ts';
 import { countEachSearch, requiredSearch, requiredSearchOption } from './count-matches.ts';
-import { expiryWarnings } from './expiry-warnings.ts';
+import { expiryWarnings } from './postpone-expiry-warnings.ts';
 import type { GroupKind } from './group-kind.ts';
 import { withIneffectiveTerms } from './search-term-warnings.ts';
 

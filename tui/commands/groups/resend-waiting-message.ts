@@ -8,7 +8,7 @@ import type {
   Queue,
   Subscription,
 } from '../../client/client.ts';
-import { unsettledCount } from '../../operations/group-description.ts';
+import { unsettledCount } from '../../operations/unsettled-count.ts';
 import { countText } from '../../text/number-text.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';

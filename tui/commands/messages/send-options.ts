@@ -9,7 +9,7 @@ import {
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { type Argument, flag, optional, text } from '../option.ts';
-import { flagsOf } from '../option-flags.ts';
+import { flagsOf } from '../flags-from-option-tables.ts';
 
 /** The flags of every command that sends. */
 export const sendOptions = {

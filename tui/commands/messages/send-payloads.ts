@@ -6,8 +6,8 @@ import { durationText } from '../../text/number-text.ts';
 import type { CommandContext } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import type { ValuesOf } from '../option.ts';
-import { readFlags } from '../option-flags.ts';
-import { decodeText } from '../parse/decode-text.ts';
+import { readFlags } from '../flags-from-option-tables.ts';
+import { decodeText } from '../parse/convert-to-utf8.ts';
 import {
   looksLikeBrokenJson,
   type OutgoingPayload,

@@ -17,7 +17,7 @@ import { nameSearchOption } from '../common-options.ts';
 import { confirmFlag } from '../confirm.ts';
 import { any, choice, integer, one, text as textOption } from '../option.ts';
 import { parseDuration } from '../parse/duration.ts';
-import { withHiddenCount } from '../print/hidden-row-count.ts';
+import { withHiddenCount } from '../print/forbidden-row-count.ts';
 import { details, table, text } from '../print/output-view.ts';
 
 const clientArguments = { client: one('The client id') };

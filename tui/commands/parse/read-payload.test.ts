@@ -5,7 +5,7 @@ import { PassThrough, Readable } from 'node:stream';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { CommandError } from '../command-error.ts';
-import { decodeText } from './decode-text.ts';
+import { decodeText } from './convert-to-utf8.ts';
 import { type PayloadSource, readPayload, readPayloadLines } from './read-payload.ts';
 
 const none: PayloadSource = { argument: undefined, file: undefined, stdin: Readable.from([]) };

@@ -2,7 +2,7 @@ import { createReadStream } from 'node:fs';
 import { errorCatalogue } from '../../../proto/error-catalogue.ts';
 import { limits } from '../../../proto/limits.ts';
 import { CommandError, usageError } from '../command-error.ts';
-import { decodeTextStream, withoutBom } from './decode-text.ts';
+import { decodeTextStream, withoutBom } from './convert-to-utf8.ts';
 
 export interface PayloadSource {
   /** The payload itself, or `-` for stdin. */

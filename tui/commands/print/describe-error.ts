@@ -4,12 +4,12 @@ import {
   isErrorCode,
   loginDetails,
 } from '../../../proto/error-catalogue.ts';
-import { distrustReasons } from '../../../proto/http/broker-identity.ts';
+import { distrustReasons } from '../../../proto/http/broker-identity-header.ts';
 import { defaultUrl } from '../../../proto/node-settings.ts';
 import { issuesText } from '../../../proto/shared/text/pattern-descriptions.ts';
 import type { ChasquiErrorOptions } from '../../client/internal.ts';
 import { CommandError, exitCodeOf } from '../command-error.ts';
-import { connectionProblemOf } from './connection-problems.ts';
+import { connectionProblemOf } from './connection-error-advice.ts';
 
 /** An error as a command reports it. */
 export interface ErrorReport {

@@ -12,7 +12,7 @@ import { decodedText, readableSummary } from '../../payloads/decoded-text.ts';
 import { optionDetails } from '../../text/option-text.ts';
 import { payloadText } from '../../text/payload-text.ts';
 import { safeText } from '../../text/safe-text.ts';
-import { unwrapPayload } from '../../text/unwrap-payload.ts';
+import { unwrapPayload } from '../../text/unwrap-base64-json.ts';
 import { details } from '../print/output-view.ts';
 
 type ShownMessage = Delivery | BrowsedMessage | MessageStatus;

@@ -21,8 +21,8 @@ import {
   text as textOption,
   type ValuesOf,
 } from '../option.ts';
-import { flagsOf, readFlags, typedValues } from '../option-flags.ts';
-import { withHiddenCount } from '../print/hidden-row-count.ts';
+import { flagsOf, readFlags, typedValues } from '../flags-from-option-tables.ts';
+import { withHiddenCount } from '../print/forbidden-row-count.ts';
 import { details, table, text } from '../print/output-view.ts';
 import { deletedView, ifExistsFlag, ifNotExistsFlag } from '../resource-commands.ts';
 

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
-import type { ClusterSettings } from '../../../broker/start/cluster-settings.ts';
+import type { ClusterSettings } from '../../../broker/start/cluster-settings-types.ts';
 import { clusterSettingTable, clusterDefaults as defaults } from '../../../proto/node-settings.ts';
-import { replicationFactorMax } from '../../../proto/shared/replication-factor.ts';
+import { replicationFactorMax } from '../../../proto/shared/replication-factor-rules.ts';
 import { withoutSecrets } from '../../../proto/shared/text/redact-secrets.ts';
 import { usageError } from '../command-error.ts';
 import type { ValuesOf } from '../option.ts';

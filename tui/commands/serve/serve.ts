@@ -1,7 +1,7 @@
 import { defineCommand } from '../command.ts';
 import { flag } from '../option.ts';
 import { text } from '../print/output-view.ts';
-import { advertiseWarning } from './certificate-hosts.ts';
+import { advertiseWarning } from './certificate-host-check.ts';
 import { defaultStoreWarning, nodeSettings, nodeVariables } from './node-options.ts';
 import { configLine, configRows } from './print-config.ts';
 import { runNode } from './run-node.ts';

@@ -4,7 +4,7 @@
 import { spawnSync } from 'node:child_process';
 import { totalmem } from 'node:os';
 import { getHeapStatistics } from 'node:v8';
-import { wouldLoseDescriptors } from './inherited-descriptors.ts';
+import { wouldLoseDescriptors } from './detect-inherited-descriptors.ts';
 
 const semiSpaceMib = 8;
 const youngGenerationFlag = `--max-semi-space-size=${semiSpaceMib}`;

@@ -16,7 +16,7 @@ import { withExistingStore } from '../../../broker/admin/open-stopped-store.ts';
 import { startNode } from '../../../broker/main.ts';
 import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-directory.ts';
 import { testNodeSettings } from '../../../broker/test/rig/with-node.ts';
-import { Entry } from '../../../proto/log/log-messages.ts';
+import { Entry } from '../../../proto/log/protobuf-types.ts';
 import { runCommandLine } from '../test/with-commands.ts';
 
 const storage = (...args: string[]) => runCommandLine(['storage', ...args]);

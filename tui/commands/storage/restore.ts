@@ -6,7 +6,7 @@ import { details, text } from '../print/output-view.ts';
 import { ProgressLine } from '../print/progress-line.ts';
 import { locateStore, storeOptions } from '../serve/node-options.ts';
 import { withStartErrors } from '../serve/run-node.ts';
-import { backupFile } from './backup-file.ts';
+import { backupFile } from './resolve-backup-path.ts';
 import { withoutPassword } from './redact-password.ts';
 
 type Restored = RestoredStore & { readonly store: string; readonly file: string };

@@ -7,7 +7,7 @@ import { ProgressLine } from '../print/progress-line.ts';
 import type { RefusedItem } from '../print/report-error.ts';
 import { anyStoreOptions, prepareStore } from '../serve/node-options.ts';
 import { withStartErrors } from '../serve/run-node.ts';
-import { backupFile } from './backup-file.ts';
+import { backupFile } from './resolve-backup-path.ts';
 
 type Verified = Omit<VerifiedPartition, 'damage'>;
 

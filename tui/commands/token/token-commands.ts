@@ -4,7 +4,7 @@ import { tokenIdIn } from '../../../proto/shared/text/access-key-id.ts';
 import type { NewServiceToken, ServiceToken } from '../../client/client.ts';
 import { hasErrorCode } from '../../operations/has-error-code.ts';
 import { omitUndefined } from '../../operations/omit-undefined.ts';
-import { secretText } from '../../text/token-text.ts';
+import { secretText } from '../../text/token-secret-text.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { flaggedPermissions, permissionOptions, toPermissions } from '../grant/grant-commands.ts';

@@ -1,4 +1,4 @@
-import { markOfContext } from '../../operations/saved-contexts.ts';
+import { markOfContext } from '../../operations/list-saved-contexts.ts';
 import { flag } from '../option.ts';
 
 /** Ink and React are imported only here, because loading them takes a second. */

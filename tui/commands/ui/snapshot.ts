@@ -1,4 +1,4 @@
-import { markOfContext } from '../../operations/saved-contexts.ts';
+import { markOfContext } from '../../operations/list-saved-contexts.ts';
 import type { ProtoSchema } from '../../payloads/proto-schema.ts';
 import type { CommandContext } from '../command.ts';
 import { usageError } from '../command-error.ts';

@@ -1,10 +1,10 @@
 import { defaultUrl } from '../../../proto/node-settings.ts';
 import { ContextStore } from '../../client/internal.ts';
-import type { NamedContext } from '../../operations/saved-contexts.ts';
+import type { NamedContext } from '../../operations/list-saved-contexts.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { connectionTargetOf } from '../connection/connection-target.ts';
-import { chooseLoginContext, hasNodeAddress } from '../connection/login-context.ts';
+import { chooseLoginContext, hasNodeAddress } from '../connection/choose-login-context.ts';
 import { openAnonymousClient, openClient } from '../connection/open-client.ts';
 import { decodingOptions, schemaOf } from '../messages/decoding-options.ts';
 import { choice, flag, optionalChoice, type ValuesOf } from '../option.ts';

@@ -4,7 +4,7 @@ import { CommandError } from '../command-error.ts';
 import { text } from '../print/output-view.ts';
 import { nodeVariables, storeLocationOf, storeOptions } from '../serve/node-options.ts';
 import { readLiveClusterFile } from './cluster/cluster-file.ts';
-import { type LocalNode, readNodeFile } from './local-node.ts';
+import { type LocalNode, readNodeFile } from './find-local-node.ts';
 import { isAddressFree } from './plan-node.ts';
 import { pollUntil } from './poll-until.ts';
 

@@ -3,11 +3,11 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ContextStore, type SavedContext } from '../../client/internal.ts';
 import { hasErrorCode } from '../../operations/has-error-code.ts';
-import type { NamedContext } from '../../operations/saved-contexts.ts';
+import type { NamedContext } from '../../operations/list-saved-contexts.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
-import { hasNodeAddress, unusedContextName } from '../connection/login-context.ts';
-import { isReady, type LocalNode, readNodeFile, throwIfAccessDenied } from './local-node.ts';
+import { hasNodeAddress, unusedContextName } from '../connection/choose-login-context.ts';
+import { isReady, type LocalNode, readNodeFile, throwIfAccessDenied } from './find-local-node.ts';
 import { pollUntil } from './poll-until.ts';
 
 export const localContext = 'local';

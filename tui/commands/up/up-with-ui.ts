@@ -5,7 +5,7 @@ import { openClient } from '../connection/open-client.ts';
 import type { ServeSettings } from '../serve/node-options.ts';
 import { type OpenScreenOptions, openScreen, type ScreenFlags } from '../ui/open-screen.ts';
 import { contextForUp, saveLocalContext, shellContextHint } from './local-context.ts';
-import { findLocalNode, type LocalNode } from './local-node.ts';
+import { findLocalNode, type LocalNode } from './find-local-node.ts';
 import { type NodePlan, rememberAddress, withFreePort, withRestAddress } from './plan-node.ts';
 import { type ChildNode, startChildNode } from './start-child-node.ts';
 import { superviseProcess } from './supervise-process.ts';

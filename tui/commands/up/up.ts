@@ -1,8 +1,8 @@
 import { type CommandContext, defineCommand } from '../command.ts';
 import { flag, integer } from '../option.ts';
 import { text } from '../print/output-view.ts';
-import { advertiseWarning } from '../serve/certificate-hosts.ts';
-import { usesSqlite } from '../serve/cluster-stores.ts';
+import { advertiseWarning } from '../serve/certificate-host-check.ts';
+import { usesSqlite } from '../serve/prepare-local-cluster-stores.ts';
 import { type Env, variableName } from '../serve/env-and-config-file.ts';
 import {
   defaultStoreWarning,
@@ -21,7 +21,7 @@ import { type ClusterRow, localClusterText } from './cluster/local-cluster-text.
 import { nodesMax, planCluster, refusedSettingsHelp } from './cluster/plan-cluster.ts';
 import { attachToCluster, upCluster } from './cluster/up-cluster.ts';
 import { contextForUp, saveLocalContext } from './local-context.ts';
-import { findLocalNode } from './local-node.ts';
+import { findLocalNode } from './find-local-node.ts';
 import { type NodePlan, planNode, rememberAddress, withFreePort } from './plan-node.ts';
 import { upWithUi } from './up-with-ui.ts';
 

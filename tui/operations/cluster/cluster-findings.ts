@@ -9,7 +9,7 @@ import {
   type FoundCause,
   findNodeCauses,
 } from '../../../proto/shared/diagnosis/cluster/node-causes.ts';
-import { healthProblemRows } from '../../../proto/shared/diagnosis/cluster/unhealthy-nodes.ts';
+import { healthProblemRows } from '../../../proto/shared/diagnosis/cluster/unhealthy-node-causes.ts';
 import type { Cluster } from '../../client/client.ts';
 
 export interface ClusterFinding {

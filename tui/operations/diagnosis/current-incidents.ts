@@ -20,7 +20,7 @@ import type {
 import { commaCountText } from '../../text/number-text.ts';
 import { type ClusterReport, fetchClusterReport } from '../cluster/cluster-report.ts';
 import { hasErrorCode } from '../has-error-code.ts';
-import { causesUnknownToNode, narrowQuery, withReportCauses } from './broker-causes.ts';
+import { causesUnknownToNode, narrowQuery, withReportCauses } from './fetch-broker-causes.ts';
 
 export interface CurrentIncidents extends Omit<BrokerCauses, 'causes'> {
   readonly incidents: CurrentIncident[];

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { FailureCause } from '../../../proto/shared/diagnosis/comparison/failure-causes.ts';
+import type { FailureCause } from '../../../proto/shared/diagnosis/comparison/failure-cause-types.ts';
 import { withTotals } from '../../../proto/shared/diagnosis/incidents/affected-groups.ts';
 import {
   incidentGroupsOf,

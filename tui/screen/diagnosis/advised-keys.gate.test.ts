@@ -8,7 +8,7 @@ import { LeaderSurvey } from '../../../broker/router/lists/leader-survey.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import type { GroupOptions } from '../../../proto/options.ts';
 import type { AdviceKeyName } from '../../../proto/shared/diagnosis/cause-definition.ts';
-import type { GroupHealth } from '../../../proto/shared/diagnosis/groups/group-health.ts';
+import type { GroupHealth } from '../../../proto/shared/diagnosis/groups/health-facts.ts';
 import type { Chasqui } from '../../client/client.ts';
 import { Groups } from '../../client/resources/groups.ts';
 import { lineText } from '../terminal/styled-line.ts';

@@ -5,7 +5,7 @@ import { clientRowOf } from '../../../proto/shared/diagnosis/client-causes.ts';
 import { groupCount, groupKey } from '../../../proto/shared/diagnosis/incidents/affected-groups.ts';
 import type { AffectedGroup, BrokerCause } from '../../client/client.ts';
 import { causesInGroup } from '../../operations/diagnosis/current-incidents.ts';
-import { adviceOfBroker, groupNameOf } from '../../operations/diagnosis/group-findings.ts';
+import { adviceOfBroker, groupNameOf } from '../../operations/diagnosis/add-findings-to-cause.ts';
 import {
   buildIncidentReport,
   type IncidentReport,
@@ -25,9 +25,9 @@ import {
 } from '../views/queues/queues-and-subscriptions.ts';
 import { showResource } from '../views/resource-page.ts';
 import { burstRefusal } from './advised-actions.ts';
-import { isClusterCause } from './current-incidents.ts';
-import type { IncidentRow } from './incident-rows.ts';
-import { readComparedReasons, readComparison } from './message-comparison.ts';
+import { isClusterCause } from './poll-current-incidents.ts';
+import type { IncidentRow } from './stable-incident-rows.ts';
+import { readComparedReasons, readComparison } from './poll-message-comparison.ts';
 
 /** Reads the counts and the verdict of an incident's queue or subscription. */
 export function readGroup(

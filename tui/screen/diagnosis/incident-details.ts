@@ -12,7 +12,7 @@ import {
   headlineOf,
   scopeText,
 } from '../../operations/diagnosis/current-incidents.ts';
-import { groupNameOf } from '../../operations/diagnosis/group-findings.ts';
+import { groupNameOf } from '../../operations/diagnosis/add-findings-to-cause.ts';
 import type { Culprit } from '../../operations/diagnosis/incident-report.ts';
 import { shortDurationText, thousandsText, timeOfDayText } from '../../text/number-text.ts';
 import { findingAgeText } from '../../text/past-incident-text.ts';
@@ -23,7 +23,7 @@ import { groupClient, toMessage, withDecoding } from '../messages/message-model.
 import { summaryLine } from '../messages/payload-rendering.ts';
 import type { ScreenAction } from '../page.ts';
 import type { Screen } from '../screen.ts';
-import type { Box, Size } from '../terminal/box.ts';
+import type { Box, Size } from '../terminal/areas-and-borders.ts';
 import { type Chart, chartLines, sparkLine } from '../terminal/charts.ts';
 import { keyLabel } from '../terminal/input-events.ts';
 import { type Line, lineWidth, paragraph, paragraphWith, span } from '../terminal/styled-line.ts';
@@ -32,9 +32,9 @@ import type { StyleToken } from '../terminal/theme.ts';
 import { dataSafetyOf } from '../views/cluster/data-safety.ts';
 import { readChart } from '../views/queues/chart-pane.ts';
 import { adviceText } from './advice-text.ts';
-import { isClusterCause } from './current-incidents.ts';
+import { isClusterCause } from './poll-current-incidents.ts';
 import { incidentRepairs, openIncidentAction, readIncidentReport } from './incident-actions.ts';
-import type { IncidentRow } from './incident-rows.ts';
+import type { IncidentRow } from './stable-incident-rows.ts';
 import { incidentStyle } from './verdict-style.ts';
 
 /** Rows that belong together. In a small pane, the parts with the lowest `need` get the rows. */

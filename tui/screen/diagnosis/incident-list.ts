@@ -5,13 +5,13 @@ import type { PollResult } from '../data-poller.ts';
 import { List } from '../lists/list.ts';
 import type { ScreenAction } from '../page.ts';
 import type { Screen } from '../screen.ts';
-import type { Box, Size } from '../terminal/box.ts';
+import type { Box, Size } from '../terminal/areas-and-borders.ts';
 import { fitLine, type Line, lineText, lineWidth, span } from '../terminal/styled-line.ts';
 import { textWidth, truncateName } from '../terminal/text-width.ts';
-import { type IncidentListing, readIncidents } from './current-incidents.ts';
+import { type IncidentListing, readIncidents } from './poll-current-incidents.ts';
 import { hasGroupChoice, incidentActions, readGroup } from './incident-actions.ts';
 import { incidentDetailsBox } from './incident-details.ts';
-import { type IncidentRow, refreshRows, withNextGroup } from './incident-rows.ts';
+import { type IncidentRow, refreshRows, withNextGroup } from './stable-incident-rows.ts';
 import { incidentStyle } from './verdict-style.ts';
 
 /** The time for which the list keeps the space of rows that have gone. */

@@ -1,7 +1,7 @@
 // Past incidents: the line about the last one below a verdict, and the page that lists them.
 
 import type { BrokerIncident, BrokerIncidents } from '../../client/client.ts';
-import { groupNameOf } from '../../operations/diagnosis/group-findings.ts';
+import { groupNameOf } from '../../operations/diagnosis/add-findings-to-cause.ts';
 import { hasErrorCode } from '../../operations/has-error-code.ts';
 import {
   clockText,
@@ -23,7 +23,7 @@ import { TextPane } from '../lists/text-pane.ts';
 import { type GroupName, groupClient } from '../messages/message-model.ts';
 import { type Page, type PlacedPane, placePanes, type ScreenAction } from '../page.ts';
 import type { Screen } from '../screen.ts';
-import { type Area, splitRows } from '../terminal/box.ts';
+import { type Area, splitRows } from '../terminal/areas-and-borders.ts';
 import { type Line, paragraph, span } from '../terminal/styled-line.ts';
 import { nounLabels, showResource } from '../views/resource-page.ts';
 import { harmlessStyle, linesWithSign } from './verdict-style.ts';

@@ -18,7 +18,7 @@ import type { ClusterFinding } from '../../operations/cluster/cluster-findings.t
 import { topLine } from '../header-and-footer.ts';
 import { lineText } from '../terminal/styled-line.ts';
 import { TestScreen } from '../test/with-screen.ts';
-import { readIncidents } from './current-incidents.ts';
+import { readIncidents } from './poll-current-incidents.ts';
 import { calmPartition, calmQueue, nodeCases, queueCases } from './test/cause-cases.ts';
 
 const ofQueues = ['no_consumers', 'full'];

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { HarmClass } from '../../../proto/shared/diagnosis/cause-effects.ts';
-import type { GroupHealth } from '../../../proto/shared/diagnosis/groups/group-health.ts';
+import type { GroupHealth } from '../../../proto/shared/diagnosis/groups/health-facts.ts';
 import {
   causes,
   type Reason,

@@ -4,7 +4,7 @@ import { TextPane } from '../lists/text-pane.ts';
 import { type Page, placePanes } from '../page.ts';
 import type { Screen } from '../screen.ts';
 import { type LogEntry, toneSigns } from '../status-log-and-jobs.ts';
-import { splitRows } from '../terminal/box.ts';
+import { splitRows } from '../terminal/areas-and-borders.ts';
 import { paragraph, span } from '../terminal/styled-line.ts';
 
 /** Opens `@`: the user's actions as shell commands. */

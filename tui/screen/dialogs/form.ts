@@ -6,7 +6,7 @@ import { errorText } from '../broker-connection.ts';
 import type { PollResult } from '../data-poller.ts';
 import type { Page, Pane, ScreenAction } from '../page.ts';
 import type { Screen } from '../screen.ts';
-import { type Area, type Box, centered, clamp, type Size } from '../terminal/box.ts';
+import { type Area, type Box, centered, clamp, type Size } from '../terminal/areas-and-borders.ts';
 import { editInEditor } from '../terminal/external-programs.ts';
 import {
   clickable,

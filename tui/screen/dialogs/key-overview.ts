@@ -2,7 +2,7 @@
 import { keyGroups, keysOf } from '../key-bindings.ts';
 import type { ScreenAction } from '../page.ts';
 import type { Screen } from '../screen.ts';
-import type { Size } from '../terminal/box.ts';
+import type { Size } from '../terminal/areas-and-borders.ts';
 import { keyLabel } from '../terminal/input-events.ts';
 import { fitLine, type Line, lineWidth, span } from '../terminal/styled-line.ts';
 

@@ -7,7 +7,7 @@ import { TextPane } from '../lists/text-pane.ts';
 import { moveActions, type Pane, type ScreenAction } from '../page.ts';
 import { commandAction, optionActions } from '../run-command-form.ts';
 import type { Screen } from '../screen.ts';
-import { clamp, type Size } from '../terminal/box.ts';
+import { clamp, type Size } from '../terminal/areas-and-borders.ts';
 import { keyLabel } from '../terminal/input-events.ts';
 import {
   clickable,

@@ -1,7 +1,7 @@
 import { TextPane } from '../lists/text-pane.ts';
 import { moveActions, type Pane, type ScreenAction } from '../page.ts';
 import type { Screen } from '../screen.ts';
-import { type Area, centered, clamp, type Size } from '../terminal/box.ts';
+import { type Area, centered, clamp, type Size } from '../terminal/areas-and-borders.ts';
 import { clickable, fitLine, type Line, paragraph, span } from '../terminal/styled-line.ts';
 import { truncateText } from '../terminal/text-width.ts';
 

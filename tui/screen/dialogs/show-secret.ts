@@ -3,7 +3,7 @@ import { pageOf, type ScreenAction } from '../page.ts';
 import type { Screen } from '../screen.ts';
 import { showOnBlankScreen } from '../terminal/external-programs.ts';
 import { paragraph, span } from '../terminal/styled-line.ts';
-import { exportActions } from './export-actions.ts';
+import { exportActions } from './clipboard-save-pipe-actions.ts';
 
 const kinds = {
   token: ['Token', 'Pass it to your program in CHASQUI_TOKEN.'],

@@ -1,5 +1,5 @@
-import { type HiddenCount, unlistedText } from '../../text/hidden-count-text.ts';
-import type { Size } from '../terminal/box.ts';
+import { type HiddenCount, unlistedText } from '../../text/no-access-count-text.ts';
+import type { Size } from '../terminal/areas-and-borders.ts';
 import { type Line, paragraph, span } from '../terminal/styled-line.ts';
 
 interface EmptyList {

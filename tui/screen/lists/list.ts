@@ -1,12 +1,12 @@
 import type { ListWindow } from '../../operations/fetch-resource-overview.ts';
-import type { HiddenCount } from '../../text/hidden-count-text.ts';
+import type { HiddenCount } from '../../text/no-access-count-text.ts';
 import { thousandsText } from '../../text/number-text.ts';
 import { errorText } from '../broker-connection.ts';
 import type { PollCall, PollResult } from '../data-poller.ts';
 import { askQuestion } from '../dialogs/question-dialog.ts';
 import { moveActions, type Pane, reactionMs, type ScreenAction } from '../page.ts';
 import type { Screen } from '../screen.ts';
-import { type Box, clamp, type Size } from '../terminal/box.ts';
+import { type Box, clamp, type Size } from '../terminal/areas-and-borders.ts';
 import {
   clickable,
   fitLine,

@@ -1,6 +1,6 @@
 import { thousandsText } from '../../text/number-text.ts';
 import { moveActions, type Pane, type ScreenAction } from '../page.ts';
-import { type Box, clamp, type Size } from '../terminal/box.ts';
+import { type Box, clamp, type Size } from '../terminal/areas-and-borders.ts';
 import { type Line, span } from '../terminal/styled-line.ts';
 
 /** Lines that are drawn only when they become visible. A plain array also fits. */

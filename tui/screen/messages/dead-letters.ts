@@ -6,7 +6,7 @@ import { commaCountText, thousandsText } from '../../text/number-text.ts';
 import type { Page, PlacedPane, ScreenAction } from '../page.ts';
 import type { CommandUse } from '../run-command-form.ts';
 import type { Screen } from '../screen.ts';
-import { type Area, type Box, clamp, type Size, splitRows } from '../terminal/box.ts';
+import { type Area, type Box, clamp, type Size, splitRows } from '../terminal/areas-and-borders.ts';
 import { clickable, span } from '../terminal/styled-line.ts';
 import { MessageList, messageColumns } from './message-list.ts';
 import { loadedMax, MessageLoader } from './message-loader.ts';

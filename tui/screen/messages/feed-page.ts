@@ -3,7 +3,7 @@ import { errorText } from '../broker-connection.ts';
 import type { ListColumn } from '../lists/columns.ts';
 import { type Page, type Pane, type PlacedPane, placePanes, type ScreenAction } from '../page.ts';
 import type { Screen } from '../screen.ts';
-import { type Area, splitRows } from '../terminal/box.ts';
+import { type Area, splitRows } from '../terminal/areas-and-borders.ts';
 import { rateLine } from '../terminal/charts.ts';
 import { justify, type Line, span } from '../terminal/styled-line.ts';
 import { preciseTime } from './message-history.ts';

@@ -4,9 +4,9 @@ import {
   parseShare,
 } from '../../../proto/shared/text/topics/mqtt-names.ts';
 import type { MessageStatus } from '../../client/client.ts';
-import { fetchResult } from '../../operations/messages/message-result.ts';
+import { fetchResult } from '../../operations/messages/fetch-ack-result.ts';
 import { readableResult } from '../../payloads/decoded-text.ts';
-import { hiddenText } from '../../text/hidden-count-text.ts';
+import { hiddenText } from '../../text/no-access-count-text.ts';
 import { deadReasonText, messageEventText, progressText } from '../../text/message-event-text.ts';
 import {
   dayText,

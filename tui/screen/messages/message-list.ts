@@ -1,5 +1,5 @@
 import { causeIdOf } from '../../../proto/shared/diagnosis/error-pattern.ts';
-import { jobNameOf } from '../../../proto/shared/text/job-name.ts';
+import { jobNameOf } from '../../../proto/shared/text/job-name-header.ts';
 import { searchTerm } from '../../../proto/shared/text/search/search-term.ts';
 import { deadReasonText } from '../../text/message-event-text.ts';
 import {
@@ -16,10 +16,10 @@ import { List, type ListSpec } from '../lists/list.ts';
 import { underlineMatches } from '../lists/search-and-prompt.ts';
 import { type Pane, type PlacedPane, placePanes, type ScreenAction } from '../page.ts';
 import type { Screen } from '../screen.ts';
-import { type Area, type Box, type Size, splitColumns } from '../terminal/box.ts';
+import { type Area, type Box, type Size, splitColumns } from '../terminal/areas-and-borders.ts';
 import { clickable, type Line, lineText, lineWidth, span } from '../terminal/styled-line.ts';
 import type { StyleToken } from '../terminal/theme.ts';
-import { ColumnValueFilter } from './column-selector.ts';
+import { ColumnValueFilter } from './column-value-filter.ts';
 import { decodeActions } from './decode-action.ts';
 import { refusalOfSearch } from './decoded-search-guard.ts';
 import { historyLines } from './message-history.ts';

@@ -3,9 +3,9 @@ import { prettyJson } from '../../../proto/shared/text/json/json-format.ts';
 import { jsonTokensOf } from '../../../proto/shared/text/json/json-scan.ts';
 import { type DecodedPayload, decodingText } from '../../payloads/decode-payload.ts';
 import { isJsonDocument, isText } from '../../payloads/detect-text.ts';
-import { celeryTaskOf, unwrapPayload } from '../../text/unwrap-payload.ts';
+import { celeryTaskOf, unwrapPayload } from '../../text/unwrap-base64-json.ts';
 import type { LazyLines } from '../lists/text-pane.ts';
-import type { Size } from '../terminal/box.ts';
+import type { Size } from '../terminal/areas-and-borders.ts';
 import {
   fitLine,
   type Line,

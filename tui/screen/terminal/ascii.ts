@@ -1,4 +1,4 @@
-import { dotsOf } from './braille.ts';
+import { dotsOf } from './braille-dot-bits.ts';
 import { graphemes, textWidth } from './text-width.ts';
 
 /**

@@ -2,7 +2,7 @@
 // below them.
 
 import { timeOfDayText, zoneSuffix } from '../../text/number-text.ts';
-import { dotBits, emptyCell } from './braille.ts';
+import { dotBits, emptyCell } from './braille-dot-bits.ts';
 import { type Line, overlayLine, span, type TextSpan } from './styled-line.ts';
 import { textWidth } from './text-width.ts';
 

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { inTimeZone } from '../test/in-time-zone.ts';
-import { dotsOf } from './braille.ts';
+import { dotsOf } from './braille-dot-bits.ts';
 import {
   type Chart,
   chartLines,

@@ -2,7 +2,7 @@ import type { ChartMeasure, TimeMeasure } from '../../../proto/shared/diagnosis/
 import { formatRunTime } from '../../../proto/shared/diagnosis/format-text.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { shortNumberText, shortRateText } from '../../text/number-text.ts';
-import { clamp, type Size } from './box.ts';
+import { clamp, type Size } from './areas-and-borders.ts';
 import {
   type AxisLabel,
   curveRows,

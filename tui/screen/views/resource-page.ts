@@ -4,7 +4,7 @@ import {
   type ListSort,
   parseListSearch,
   trafficSecondsMax,
-} from '../../../proto/shared/text/search/list-search.ts';
+} from '../../../proto/shared/text/search/list-sort-and-filter.ts';
 import {
   fetchListWindow,
   type ListedByNoun,
@@ -22,7 +22,7 @@ import type { MessageList } from '../messages/message-list.ts';
 import type { Page, PlacedPane, ScreenAction } from '../page.ts';
 import { type CommandFormOptions, commandAction } from '../run-command-form.ts';
 import type { Screen } from '../screen.ts';
-import { type Area, clamp, splitColumns, splitRows } from '../terminal/box.ts';
+import { type Area, clamp, splitColumns, splitRows } from '../terminal/areas-and-borders.ts';
 import { minuteSparkline } from '../terminal/charts.ts';
 import { type ResourceDetails, resourceDetailsBox } from './queues/resource-details.ts';
 

@@ -1,5 +1,5 @@
 // Compares address patterns with addresses and filters. All levels here are those of MQTT names.
-import { isAddressPattern } from '../../../../proto/shared/text/topics/address-pattern.ts';
+import { isAddressPattern } from '../../../../proto/shared/text/topics/grant-address-pattern.ts';
 import type { Levels } from '../../routing/topic-filter.ts';
 
 interface Pattern {

@@ -1,10 +1,10 @@
 import { sqsRulesFeatureLevel } from '../../../../proto/log/feature-level.ts';
-import type { IEntry } from '../../../../proto/log/log-messages.ts';
+import type { IEntry } from '../../../../proto/log/protobuf-types.ts';
 import { arnLabel, deadChainOf } from '../../../../proto/options.ts';
 import { type GroupRecord, type QueueRecord, versionBumpEntry } from '../catalog-record.ts';
 import type { CatalogState } from '../catalog-state.ts';
 import { type Actor, may } from './authorize.ts';
-import { delegationOf, hasTokenEnded, replacesToken, setterProblem } from './delegations.ts';
+import { delegationOf, hasTokenEnded, replacesToken, setterProblem } from './run-as-permissions.ts';
 import { isAllowed, storedActor } from './resource-access.ts';
 import { maySetWebhook } from './webhook-permissions.ts';
 

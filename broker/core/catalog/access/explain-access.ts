@@ -11,7 +11,7 @@ import type {
   AccessExplanation,
   AccessQuery,
 } from '../../../../proto/http/grants-and-tokens.ts';
-import { isAddressPattern } from '../../../../proto/shared/text/topics/address-pattern.ts';
+import { isAddressPattern } from '../../../../proto/shared/text/topics/grant-address-pattern.ts';
 import {
   addressOfName,
   firstLevel,

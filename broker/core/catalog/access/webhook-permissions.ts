@@ -1,12 +1,12 @@
 // A webhook lives on the permissions of its owner and of the user or token that set its URL.
 
 import { teamsFeatureLevel } from '../../../../proto/log/feature-level.ts';
-import type { IEntry } from '../../../../proto/log/log-messages.ts';
-import type { WebhookStop } from '../../../../proto/shared/diagnosis/groups/group-health.ts';
+import type { IEntry } from '../../../../proto/log/protobuf-types.ts';
+import type { WebhookStop } from '../../../../proto/shared/diagnosis/groups/health-facts.ts';
 import { type GroupRecord, versionBumpEntry } from '../catalog-record.ts';
 import type { CatalogState } from '../catalog-state.ts';
 import type { AccessAction, Actor } from './authorize.ts';
-import { delegationOf, setterProblem } from './delegations.ts';
+import { delegationOf, setterProblem } from './run-as-permissions.ts';
 import { isAllowed, storedActor } from './resource-access.ts';
 
 function mayAll(

@@ -1,6 +1,6 @@
 import { replacedAfterMs } from '../../../../proto/shared/replica-catch-up.ts';
 import type { VersionedRecord } from '../replica/partition-record.ts';
-import type { Proposal } from '../replica/replica-input.ts';
+import type { Proposal } from '../replica/replica-inputs-and-effects.ts';
 import type { LiveNode, LogReport } from './elect-leader.ts';
 import type { Zones } from './zones.ts';
 

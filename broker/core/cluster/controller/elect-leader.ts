@@ -5,7 +5,7 @@ import {
   type PartitionRecord,
   type VersionedRecord,
 } from '../replica/partition-record.ts';
-import type { Proposal } from '../replica/replica-input.ts';
+import type { Proposal } from '../replica/replica-inputs-and-effects.ts';
 
 /** A node as the coordinator knows it. */
 export interface LiveNode {

@@ -1,5 +1,5 @@
 import type { VersionedRecord } from '../replica/partition-record.ts';
-import type { Proposal } from '../replica/replica-input.ts';
+import type { Proposal } from '../replica/replica-inputs-and-effects.ts';
 import { isHealthy, type LiveNodes, proposeLeader } from './elect-leader.ts';
 
 /**

@@ -4,7 +4,7 @@ import {
   type PartitionRecord,
   type VersionedRecord,
 } from '../replica/partition-record.ts';
-import type { Proposal } from '../replica/replica-input.ts';
+import type { Proposal } from '../replica/replica-inputs-and-effects.ts';
 import { undecidedMs } from '../replica/replica-settings.ts';
 import type { ControllerDecision, ControllerView, DecisionReason } from './controller-view.ts';
 import {

@@ -1,5 +1,5 @@
 import type { LogReport } from '../controller/elect-leader.ts';
-import type { ReplicationSettings } from '../replica/replication-factor.ts';
+import type { ReplicationSettings } from '../replica/raise-replication-factor.ts';
 
 /**
  * The settings that a cluster gets when it is created. Only its replication factor can change

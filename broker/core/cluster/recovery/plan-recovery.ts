@@ -21,7 +21,7 @@ import {
   RecoveryRefusal,
   type StoreSurvey,
   surveyStores,
-} from './survey-stores.ts';
+} from './combine-store-reports.ts';
 
 /** The decision for one partition. */
 export interface PartitionPlan {

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { emptyLog } from '../../log/partition-log.ts';
-import type { SnapshotProgress } from './replica-input.ts';
+import type { SnapshotProgress } from './replica-inputs-and-effects.ts';
 import { ReplicaMachine } from './replica-machine.ts';
 import {
   ackFrom,

@@ -1,9 +1,9 @@
 import type { CatchUpStop, ReplicaCatchUp } from '../../../../proto/shared/replica-catch-up.ts';
-import { FollowerCatchUp } from './follower-catch-up.ts';
+import { FollowerCatchUp } from './follower-catch-up-state.ts';
 import type { FollowerTracker } from './follower-tracker.ts';
 import type { InSyncView } from './in-sync-set.ts';
 import type { ReplicaContext } from './replica-context.ts';
-import type { SnapshotProgress } from './replica-input.ts';
+import type { SnapshotProgress } from './replica-inputs-and-effects.ts';
 
 /**
  * The leader's view of all followers outside the in-sync set (docs/internals/replication.md, rule

@@ -1,9 +1,9 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { emptyLog } from '../../log/partition-log.ts';
-import type { RowBatch } from '../../log/row-batch.ts';
+import type { RowBatch } from '../../log/columnar-entry-batch.ts';
 import type { PeerMessage } from './peer-message.ts';
-import type { ReplicaEffect } from './replica-input.ts';
+import type { ReplicaEffect } from './replica-inputs-and-effects.ts';
 import { replicaSettings } from './replica-settings.ts';
 import {
   ackFrom,

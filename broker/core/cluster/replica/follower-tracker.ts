@@ -1,6 +1,6 @@
 import { sumOf } from '../../../../proto/shared/sum.ts';
 import { assert } from '../../assert.ts';
-import { batchBytesOf, batchEndOf, type RowBatch } from '../../log/row-batch.ts';
+import { batchBytesOf, batchEndOf, type RowBatch } from '../../log/columnar-entry-batch.ts';
 import type { InSyncMember } from './partition-record.ts';
 import type { Hello, PeerMessage } from './peer-message.ts';
 import type { ReplicaContext } from './replica-context.ts';

@@ -6,7 +6,7 @@ import {
   unionOfMembers,
   type VersionedRecord,
 } from './partition-record.ts';
-import type { Proposal, ProposalOutcome } from './replica-input.ts';
+import type { Proposal, ProposalOutcome } from './replica-inputs-and-effects.ts';
 
 /**
  * The leader's view of the in-sync set: the replicas that the coordinator lists, plus those of

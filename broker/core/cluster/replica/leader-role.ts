@@ -14,7 +14,7 @@ import {
 import { PausedFollowers } from './paused-followers.ts';
 import type { Hello, PeerMessage } from './peer-message.ts';
 import type { ReplicaContext } from './replica-context.ts';
-import type { ProposalOutcome } from './replica-input.ts';
+import type { ProposalOutcome } from './replica-inputs-and-effects.ts';
 
 /**
  * The leader role, for one epoch: commits entries and changes the in-sync set

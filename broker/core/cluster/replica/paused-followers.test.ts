@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { emptyLog } from '../../log/partition-log.ts';
 import type { Hello } from './peer-message.ts';
-import type { ReplicaEffect } from './replica-input.ts';
+import type { ReplicaEffect } from './replica-inputs-and-effects.ts';
 import { replicaSettings } from './replica-settings.ts';
 import {
   ackFrom,

@@ -1,7 +1,7 @@
 import type { PartitionLog } from '../../log/partition-log.ts';
 import type { InSyncMember } from './partition-record.ts';
 import type { PeerMessage } from './peer-message.ts';
-import type { ReplicaEffect } from './replica-input.ts';
+import type { ReplicaEffect } from './replica-inputs-and-effects.ts';
 import type { ReplicaSettings } from './replica-settings.ts';
 
 /**

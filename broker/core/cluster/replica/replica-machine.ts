@@ -1,11 +1,11 @@
 import type { PartitionLog } from '../../log/partition-log.ts';
-import type { RowBatch } from '../../log/row-batch.ts';
+import type { RowBatch } from '../../log/columnar-entry-batch.ts';
 import { FollowerRole } from './follower-role.ts';
 import { LeaderRole } from './leader-role.ts';
 import { isMember, type VersionedRecord } from './partition-record.ts';
 import type { AppendRequest, Hello, PeerMessage } from './peer-message.ts';
 import { type LocalMember, ReplicaContext } from './replica-context.ts';
-import type { ReplicaEffect, ReplicaInput } from './replica-input.ts';
+import type { ReplicaEffect, ReplicaInput } from './replica-inputs-and-effects.ts';
 import { type ReplicaSettings, replicaSettings } from './replica-settings.ts';
 
 export interface ReplicaIdentity extends LocalMember {

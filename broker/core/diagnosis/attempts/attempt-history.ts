@@ -5,7 +5,7 @@ import { recentDeadMs } from '../../../../proto/shared/diagnosis/groups/failed-a
 import { type WorkerIdentity, workerKey } from '../../../../proto/shared/diagnosis/worker-name.ts';
 import type { Lease } from '../../dispatch/leases/lease.ts';
 import type { StateRow } from '../../groups/message-state-table.ts';
-import type { SettleItem } from '../../partition/partition-input.ts';
+import type { SettleItem } from '../../partition/input-and-effect-types.ts';
 import { FailedMessages, isRecent, type LateAcks, type MovedLetters } from './failed-messages.ts';
 import {
   attemptsKeptMs,

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { isFailing } from '../../../../proto/shared/diagnosis/groups/failed-attempts.ts';
-import type { GroupHealth } from '../../../../proto/shared/diagnosis/groups/group-health.ts';
+import type { GroupHealth } from '../../../../proto/shared/diagnosis/groups/health-facts.ts';
 import { shareOf } from '../test/random-queues.ts';
 import { FailureRatio } from './failure-ratio.ts';
 

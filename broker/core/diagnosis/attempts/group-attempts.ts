@@ -7,7 +7,7 @@
 import { mergeErrors } from '../../../../proto/shared/diagnosis/error-pattern.ts';
 import { type WorkerIdentity, workerKey } from '../../../../proto/shared/diagnosis/worker-name.ts';
 import type { Lease } from '../../dispatch/leases/lease.ts';
-import { scatter } from '../failures/failure-sample.ts';
+import { scatter } from '../failures/failure-sample-types.ts';
 import { FailedMessages, keepNewest, setNewest } from './failed-messages.ts';
 
 /** The messages that one worker received together and settled together, with one outcome. */

@@ -1,9 +1,9 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { IMessage } from '../../../../proto/log/log-messages.ts';
-import type { FailureCause } from '../../../../proto/shared/diagnosis/comparison/failure-causes.ts';
+import type { IMessage } from '../../../../proto/log/protobuf-types.ts';
+import type { FailureCause } from '../../../../proto/shared/diagnosis/comparison/failure-cause-types.ts';
 import { runAllSteps } from '../../../../proto/shared/stepwise-work.ts';
-import { jobNameHeader } from '../../../../proto/shared/text/job-name.ts';
+import { jobNameHeader } from '../../../../proto/shared/text/job-name-header.ts';
 import { parseSearch } from '../../search/parse-search.ts';
 import { between, type Random, shareOf } from '../test/random-queues.ts';
 import { start } from '../test/simulated-queue.ts';

@@ -2,7 +2,7 @@ import {
   type FailureCause,
   listedCausesMax,
   type SharedValue,
-} from '../../../../proto/shared/diagnosis/comparison/failure-causes.ts';
+} from '../../../../proto/shared/diagnosis/comparison/failure-cause-types.ts';
 import { mergeErrors } from '../../../../proto/shared/diagnosis/error-pattern.ts';
 import type { Steps } from '../../../../proto/shared/stepwise-work.ts';
 import { sumOf } from '../../../../proto/shared/sum.ts';
@@ -10,7 +10,7 @@ import { causeText, commonText, remarkText, sharedText } from '../finding-text.t
 import { failuresMin } from '../traits/significance.ts';
 import { commonTraits } from '../traits/suspect-traits.ts';
 import { countHaving, unpackTraits } from '../traits/trait-predicates.ts';
-import { type CausePart, comparedCausesMax, type FailureSample } from './failure-sample.ts';
+import { type CausePart, comparedCausesMax, type FailureSample } from './failure-sample-types.ts';
 import {
   type ComparedMessage,
   type FailedState,

@@ -1,7 +1,7 @@
 // Turns the record of an incident into its REST form. The public words are made from the public
 // fields alone, so a value cannot reach them by mistake.
 
-import type { FailureCause } from '../../../../proto/shared/diagnosis/comparison/failure-causes.ts';
+import type { FailureCause } from '../../../../proto/shared/diagnosis/comparison/failure-cause-types.ts';
 import { isWaitReason } from '../../../../proto/shared/diagnosis/comparison/missing-comparison.ts';
 import {
   culpritsIn,
@@ -13,11 +13,11 @@ import {
   instantOf,
 } from '../../../../proto/shared/diagnosis/format-text.ts';
 import { queueRowOf, titleClauseOf } from '../../../../proto/shared/diagnosis/groups/verdict.ts';
-import type { Incident } from '../../../../proto/shared/diagnosis/incidents/incidents.ts';
+import type { Incident } from '../../../../proto/shared/diagnosis/incidents/incident-types.ts';
 import { joinWords } from '../../../../proto/shared/text/join-words.ts';
 import type { StoredIncident } from '../../groups/incident-records.ts';
 import { withTraitPhrase } from '../traits/trait-text.ts';
-import { type Findings, findingsIn, statsIn, termsOfCause } from './stored-findings.ts';
+import { type Findings, findingsIn, statsIn, termsOfCause } from './merge-stored-findings.ts';
 
 const namedWorkersMax = 3;
 

@@ -1,5 +1,5 @@
 // Rewords the findings of a record for a live response, whose counts they must not contradict.
-import type { FailureCause } from '../../../../proto/shared/diagnosis/comparison/failure-causes.ts';
+import type { FailureCause } from '../../../../proto/shared/diagnosis/comparison/failure-cause-types.ts';
 import { withoutCount } from '../../../../proto/shared/diagnosis/comparison/sample-proportion-text.ts';
 import type { WaitFinding } from '../../../../proto/shared/diagnosis/comparison/wait-findings.ts';
 

@@ -2,11 +2,11 @@
 // inside the incident, so it would find nothing, or take the trouble for the usual state.
 
 import { msOf } from '../../../../proto/shared/diagnosis/format-text.ts';
-import type { Symptoms } from '../../../../proto/shared/diagnosis/groups/group-health.ts';
+import type { Symptoms } from '../../../../proto/shared/diagnosis/groups/health-facts.ts';
 import type { LoadChanges } from '../../../../proto/shared/diagnosis/groups/load-changes.ts';
 import { openIncident, type StoredIncident } from '../../groups/incident-records.ts';
 import { type PartitionWork, presentStats } from '../trends/detect-changes.ts';
-import { statsIn } from './stored-findings.ts';
+import { statsIn } from './merge-stored-findings.ts';
 
 /** The reports of a group's partitions, as far as the stats depend on them. */
 type Reports = readonly {

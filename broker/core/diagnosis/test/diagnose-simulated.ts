@@ -1,13 +1,13 @@
 // Samples a simulated queue as its leader would, and compares its messages.
 
-import type { IMessage } from '../../../../proto/log/log-messages.ts';
+import type { IMessage } from '../../../../proto/log/protobuf-types.ts';
 import type { WaitFinding } from '../../../../proto/shared/diagnosis/comparison/wait-findings.ts';
 import { runAllSteps } from '../../../../proto/shared/stepwise-work.ts';
-import { jobNameHeader } from '../../../../proto/shared/text/job-name.ts';
+import { jobNameHeader } from '../../../../proto/shared/text/job-name-header.ts';
 import type { Lease } from '../../dispatch/leases/lease.ts';
 import { AttemptHistory } from '../attempts/attempt-history.ts';
 import { traitsOf } from '../traits/message-traits.ts';
-import { compareWaits } from '../waits/compare-waits.ts';
+import { compareWaits } from '../waits/find-wait-culprits.ts';
 import {
   asksForRuns,
   chooseFinished,

@@ -1,7 +1,7 @@
-import type { IMessage } from '../../../../proto/log/log-messages.ts';
+import type { IMessage } from '../../../../proto/log/protobuf-types.ts';
 import { decodeUtf8 } from '../../../../proto/shared/bytes.ts';
 import type { Steps } from '../../../../proto/shared/stepwise-work.ts';
-import { jobNameHeader } from '../../../../proto/shared/text/job-name.ts';
+import { jobNameHeader } from '../../../../proto/shared/text/job-name-header.ts';
 import { childrenOf } from '../../../../proto/shared/text/json/json-children.ts';
 import {
   mayBeBase64Json,

@@ -1,6 +1,6 @@
 // The periods of a series of readings that are compared: the trouble, and the time before it.
 import { isBacklog } from '../../../../proto/shared/diagnosis/groups/lateness.ts';
-import { readingAt, type WorkReading, workBetween } from './work-time-series.ts';
+import { readingAt, type WorkReading, workBetween } from './workload-readings.ts';
 
 export interface ReadingPeriod {
   readonly from: WorkReading;

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { detectChanges } from './detect-changes.ts';
-import { emptyReading, packReading } from './work-time-series.ts';
+import { emptyReading, packReading } from './workload-readings.ts';
 
 const stepMs = 5_000;
 

@@ -27,7 +27,7 @@ import {
   readingAt,
   type WorkReading,
   workBetween,
-} from './work-time-series.ts';
+} from './workload-readings.ts';
 
 /** The jobs that run now. `ageMs` is the sum of their ages. */
 export interface RunningJobs {

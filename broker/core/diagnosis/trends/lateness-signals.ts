@@ -5,7 +5,7 @@ import type {
 } from '../../../../proto/shared/diagnosis/groups/lateness.ts';
 import { periodBefore } from './comparison-periods.ts';
 import { GroupTimings } from './group-timings.ts';
-import { mergeSeries, workBetween } from './work-time-series.ts';
+import { mergeSeries, workBetween } from './workload-readings.ts';
 import type { GroupWorkState } from './workload-tracker.ts';
 
 /** The timings of a group that has had no lease from this leader. */

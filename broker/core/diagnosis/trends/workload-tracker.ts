@@ -2,14 +2,14 @@ import { type WorkerIdentity, workerKey } from '../../../../proto/shared/diagnos
 import type { Lease } from '../../dispatch/leases/lease.ts';
 import { setNewest } from '../attempts/failed-messages.ts';
 import type { PartitionWork, RunningJobs } from './detect-changes.ts';
-import { LeaseCounts } from './lease-counts.ts';
+import { LeaseCounts } from './lease-count-trend.ts';
 import {
   emptyReading,
   type PackedReadings,
   packReading,
   ReadingSeries,
   type WorkReading,
-} from './work-time-series.ts';
+} from './workload-readings.ts';
 
 /** The present state of a group. A dispatcher has it. */
 export interface GroupWorkState {

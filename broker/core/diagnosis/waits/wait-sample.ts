@@ -7,7 +7,7 @@ import type { Reason } from '../../../../proto/shared/diagnosis/groups/verdict.t
 import type { WorkerIdentity } from '../../../../proto/shared/diagnosis/worker-name.ts';
 import { sumOf } from '../../../../proto/shared/sum.ts';
 import type { RecordedAttempt } from '../attempts/attempt-history.ts';
-import { spreadIndexes } from '../failures/failure-sample.ts';
+import { spreadIndexes } from '../failures/failure-sample-types.ts';
 import type { Traits } from '../traits/message-traits.ts';
 
 /** The thing for which the priorities of a queue compete. */

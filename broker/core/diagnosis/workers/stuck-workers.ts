@@ -9,7 +9,7 @@ import {
 import type { Steps } from '../../../../proto/shared/stepwise-work.ts';
 import { findSuspectTraits, type SuspectTrait } from '../traits/suspect-traits.ts';
 import { fieldOf, isValueTerm } from '../traits/trait-predicates.ts';
-import type { ComparedRun } from '../waits/compare-run-times.ts';
+import type { ComparedRun } from '../waits/find-slow-job-traits.ts';
 
 /** A worker with the time at which its last attempt ended, in any partition. */
 export type WorkerLastAttempt = WorkerIdentity & { readonly lastAt: number };

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { SickWorker } from '../../../../proto/shared/diagnosis/comparison/failure-causes.ts';
+import type { SickWorker } from '../../../../proto/shared/diagnosis/comparison/failure-cause-types.ts';
 import { runAllSteps } from '../../../../proto/shared/stepwise-work.ts';
 import { sumOf } from '../../../../proto/shared/sum.ts';
 import type { Lease } from '../../dispatch/leases/lease.ts';

@@ -1,6 +1,6 @@
 // Finds the workers that fail while others, at the same time, do not.
 
-import type { SickWorker } from '../../../../proto/shared/diagnosis/comparison/failure-causes.ts';
+import type { SickWorker } from '../../../../proto/shared/diagnosis/comparison/failure-cause-types.ts';
 import { mergeErrors } from '../../../../proto/shared/diagnosis/error-pattern.ts';
 import {
   formatAge,
@@ -9,7 +9,7 @@ import {
 } from '../../../../proto/shared/diagnosis/format-text.ts';
 import type { Steps } from '../../../../proto/shared/stepwise-work.ts';
 import { lastFailurePeriod } from '../failures/failure-periods.ts';
-import { comparedCausesMax } from '../failures/failure-sample.ts';
+import { comparedCausesMax } from '../failures/failure-sample-types.ts';
 import { failuresMin, falseAlarmChance } from '../traits/significance.ts';
 import {
   hasLeft,

@@ -1,7 +1,7 @@
 import { HighChurnMap } from '../../../../proto/shared/high-churn-map.ts';
 import type { UniqueIdHolder } from '../../dedup/unique-job-ids.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
-import { waitedUnder } from '../../postpone/postponed-messages.ts';
+import { waitedUnder } from '../../postpone/postponed-state-lookups.ts';
 import { CancelledLeases, type LeaseSlot } from './cancelled-leases.ts';
 import type { Lease } from './lease.ts';
 

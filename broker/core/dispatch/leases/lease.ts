@@ -1,4 +1,4 @@
-import type { IMessage } from '../../../../proto/log/log-messages.ts';
+import type { IMessage } from '../../../../proto/log/protobuf-types.ts';
 import type { DeliveryCandidate } from '../next-offsets-buffer.ts';
 import type { LeaseClaim } from './lease-token.ts';
 

@@ -10,7 +10,7 @@
 import type { DeliveryLimit } from '../../../../proto/shared/diagnosis/groups/delivery-limits.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import { usesKeys } from '../../groups/order/delivery-lane.ts';
-import { readyCount } from '../../postpone/postponed-messages.ts';
+import { readyCount } from '../../postpone/postponed-state-lookups.ts';
 import { RateMeter, rateWindowMs } from '../rate-meter.ts';
 import {
   type GroupWithLeases,

@@ -6,11 +6,11 @@ import { limits } from '../../../../proto/limits.ts';
 import type { DeliveryLimit } from '../../../../proto/shared/diagnosis/groups/delivery-limits.ts';
 import { sumOf } from '../../../../proto/shared/sum.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
-import { readyCount } from '../../postpone/postponed-messages.ts';
+import { readyCount } from '../../postpone/postponed-state-lookups.ts';
 import { takeFirst } from '../../take-first.ts';
 import type { DispatchContext } from '../dispatch-context.ts';
 import type { LeaseTable } from '../leases/lease-table.ts';
-import { wholeGroup } from './holds.ts';
+import { wholeGroup } from './worker-requested-holds.ts';
 
 /** A group with its running jobs. */
 export interface GroupWithLeases {

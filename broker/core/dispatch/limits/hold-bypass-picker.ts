@@ -1,8 +1,8 @@
 import type { ChosenMessage } from '../../groups/order/delivery-lane.ts';
-import { isScheduled } from '../../postpone/postponed-messages.ts';
+import { isScheduled } from '../../postpone/postponed-state-lookups.ts';
 import { takeFirst } from '../../take-first.ts';
 import { type GroupWithLeases, keyCapacity, type LimitContext } from './delivery-limits.ts';
-import type { BypassMessage, Hold } from './holds.ts';
+import type { BypassMessage, Hold } from './worker-requested-holds.ts';
 
 /**
  * One pick among the messages that pass the holds of a group. They obey all other limits. In an

@@ -2,7 +2,7 @@ import { sumOf } from '../../../../proto/shared/sum.ts';
 import { parseRate } from '../../../../proto/shared/text/parse-rate.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import { DeadlineBuckets } from '../deadline-buckets.ts';
-import { Holds, wholeGroup } from './holds.ts';
+import { Holds, wholeGroup } from './worker-requested-holds.ts';
 
 /**
  * A rate limit's sliding window has this many time slots. That bounds memory, and costs at most 1 %

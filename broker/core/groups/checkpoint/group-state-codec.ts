@@ -1,4 +1,4 @@
-import { GroupState } from '../../../../proto/log/log-messages.ts';
+import { GroupState } from '../../../../proto/log/protobuf-types.ts';
 import { keptIdsCutOf } from '../../dedup/acked-ids.ts';
 import type { MessageEndObserver } from '../../log/prunable-entries.ts';
 import { EndedIntervals, IntervalSet } from '../../packed/interval-set.ts';

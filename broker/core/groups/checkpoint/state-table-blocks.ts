@@ -1,4 +1,4 @@
-import { PartState } from '../../../../proto/log/log-messages.ts';
+import { PartState } from '../../../../proto/log/protobuf-types.ts';
 import { findBlock } from '../../../../proto/shared/binary-search.ts';
 import { assert } from '../../assert.ts';
 import type { StatePart } from '../../log/state-machine.ts';

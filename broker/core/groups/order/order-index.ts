@@ -1,5 +1,5 @@
 import { limits } from '../../../../proto/limits.ts';
-import type { IFilledMessage, IMessage, IRetry } from '../../../../proto/log/log-messages.ts';
+import type { IFilledMessage, IMessage, IRetry } from '../../../../proto/log/protobuf-types.ts';
 import { CheckpointBlocks } from '../../packed/checkpoint-blocks.ts';
 import {
   type BlockObserver,

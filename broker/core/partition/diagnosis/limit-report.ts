@@ -1,10 +1,10 @@
 // A leader's report on the limits and the held jobs of a group, for the diagnosis.
 import type { DeliveryLimit } from '../../../../proto/shared/diagnosis/groups/delivery-limits.ts';
-import { type HeldJob, probeMs } from '../../diagnosis/attempts/held-jobs.ts';
+import { type HeldJob, probeMs } from '../../diagnosis/attempts/jobs-on-hold.ts';
 import { LeaseTable } from '../../dispatch/leases/lease-table.ts';
 import { heldCount, keysOverLimit } from '../../dispatch/limits/delivery-limits.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
-import { readyCount } from '../../postpone/postponed-messages.ts';
+import { readyCount } from '../../postpone/postponed-state-lookups.ts';
 import type { LeaderContext } from '../leader-context.ts';
 
 export interface LimitReport {

@@ -1,8 +1,8 @@
-import type { IFilledMessage, IMessage } from '../../../../proto/log/log-messages.ts';
+import type { IFilledMessage, IMessage } from '../../../../proto/log/protobuf-types.ts';
 import type { GroupTimings } from '../../diagnosis/trends/group-timings.ts';
 import type { GroupWorkState } from '../../diagnosis/trends/workload-tracker.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
-import { readyCount } from '../../postpone/postponed-messages.ts';
+import { readyCount } from '../../postpone/postponed-state-lookups.ts';
 import { LeaderPart } from '../leader-part.ts';
 
 const nobody = new Map<number, never>();

@@ -4,7 +4,7 @@ import {
   type IReturnedMessage,
   type ISettled,
   Outcome,
-} from '../../../../proto/log/log-messages.ts';
+} from '../../../../proto/log/protobuf-types.ts';
 import { RateMeter } from '../../dispatch/rate-meter.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import type { DeadLetterExpiry } from '../expiry/dead-letter-expiry.ts';

@@ -1,12 +1,12 @@
-import type { RecentLoss } from '../../../../proto/shared/diagnosis/groups/group-health.ts';
+import type { RecentLoss } from '../../../../proto/shared/diagnosis/groups/health-facts.ts';
 import { lossRememberedMs } from '../../../../proto/shared/diagnosis/groups/lost-messages.ts';
-import { sqsGivenBack } from '../../../../proto/shared/diagnosis/sqs-workers.ts';
+import { sqsGivenBack } from '../../../../proto/shared/diagnosis/sqs-worker-text.ts';
 import { FailureRatio } from '../../diagnosis/attempts/failure-ratio.ts';
 import { AckLatencyHistogram } from '../../dispatch/ack-latency.ts';
 import type { GroupDispatcher } from '../../dispatch/group-dispatcher.ts';
 import { RateMeter } from '../../dispatch/rate-meter.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
-import type { SettleItem } from '../partition-input.ts';
+import type { SettleItem } from '../input-and-effect-types.ts';
 
 /** A queue or topic without traffic for this long is idle: its message rate has decayed to 0. */
 const idleMs = 150_000;

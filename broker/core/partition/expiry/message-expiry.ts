@@ -1,4 +1,4 @@
-import type { IMessage } from '../../../../proto/log/log-messages.ts';
+import type { IMessage } from '../../../../proto/log/protobuf-types.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import { startExpiryScan } from '../dispatch-runner.ts';
 import { LeaderPart } from '../leader-part.ts';

@@ -10,10 +10,10 @@ import {
   type Hold,
   halfLifeOf,
   wholeGroup,
-} from '../../dispatch/limits/holds.ts';
+} from '../../dispatch/limits/worker-requested-holds.ts';
 import type { DeliveryCandidate } from '../../dispatch/next-offsets-buffer.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
-import { isScheduled } from '../../postpone/postponed-messages.ts';
+import { isScheduled } from '../../postpone/postponed-state-lookups.ts';
 import type { LeaderContext } from '../leader-context.ts';
 import { backlogDrainMs } from './backlog-drain-time.ts';
 import { type PublishedBetween, PublishTimeBounds } from './publish-time-bounds.ts';

@@ -1,4 +1,4 @@
-// Lets messages pass the holds that workers have asked for (`limits/holds.ts`), and ends these.
+// Lets messages pass the holds that workers have asked for (`limits/worker-requested-holds.ts`), and ends these.
 //
 // A hold must not make a message expire. Every second, a search lists the messages that pass it
 // (`hold-bypass-scanner.ts`), and delivery picks from that list (`limits/hold-bypass-picker.ts`). A
@@ -7,16 +7,16 @@
 // the workers need for the backlog. The others can wait for the hold's end, in any order of
 // delivery. The list has a limit. A hold that needs more is *overrun*, and ends at the first half
 // life.
-import type { IMessage, IReturnedMessage } from '../../../../proto/log/log-messages.ts';
+import type { IMessage, IReturnedMessage } from '../../../../proto/log/protobuf-types.ts';
 import { scanLimit } from '../../dispatch/backlog-reader.ts';
-import { type Hold, halfLifeOf, holdEndOf } from '../../dispatch/limits/holds.ts';
+import { type Hold, halfLifeOf, holdEndOf } from '../../dispatch/limits/worker-requested-holds.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import type { OffsetRun } from '../../groups/offset-index.ts';
 import { halfwayToExpiry } from '../../postpone/due-times.ts';
 import type { DueMessages } from '../due-messages.ts';
 import type { LeaderContext } from '../leader-context.ts';
 import { LeaderPart } from '../leader-part.ts';
-import type { InputOf } from '../partition-input.ts';
+import type { InputOf } from '../input-and-effect-types.ts';
 import { type HeldMessage, HoldBypassScanner, searchEveryMs } from './hold-bypass-scanner.ts';
 
 /** The time until the next search, after a message has joined a hold. */

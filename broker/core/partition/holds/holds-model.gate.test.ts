@@ -4,11 +4,11 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { HoldScope } from '../../../../proto/holds.ts';
+import type { HoldScope } from '../../../../proto/nack-hold-types.ts';
 import type { LeaseGrant } from '../../dispatch/leases/lease.ts';
-import { wholeGroup } from '../../dispatch/limits/holds.ts';
+import { wholeGroup } from '../../dispatch/limits/worker-requested-holds.ts';
 import type { GroupOptions } from '../../groups/group-options.ts';
-import type { SettleAction } from '../partition-input.ts';
+import type { SettleAction } from '../input-and-effect-types.ts';
 import { fair, ordered, queueOf } from '../test/hold-rig.ts';
 import type { OneQueueLeader } from '../test/one-queue-leader.ts';
 import { ack, drain, postpone } from '../test/postpone-rig.ts';

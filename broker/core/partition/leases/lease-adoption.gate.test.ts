@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Entry, type IEntry, Outcome } from '../../../../proto/log/log-messages.ts';
+import { Entry, type IEntry, Outcome } from '../../../../proto/log/protobuf-types.ts';
 import type { Lease, LeaseGrant } from '../../dispatch/leases/lease.ts';
 import type { LeaseClaim } from '../../dispatch/leases/lease-token.ts';
-import type { SettleAction } from '../partition-input.ts';
+import type { SettleAction } from '../input-and-effect-types.ts';
 import { deadEntry, returnedEntry, settledEntry } from '../settle-entries.ts';
 import { OneQueueLeader, offsetsOf } from '../test/one-queue-leader.ts';
 

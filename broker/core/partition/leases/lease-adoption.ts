@@ -25,7 +25,7 @@
 //
 // A planned change of leader needs none of this. The old leader writes its leases to the log
 // (`lease-handover.ts`).
-import { Entry } from '../../../../proto/log/log-messages.ts';
+import { Entry } from '../../../../proto/log/protobuf-types.ts';
 import { isRecoveryBetween } from '../../cluster/recovery/cluster-timeline.ts';
 import { scanLimit } from '../../dispatch/backlog-reader.ts';
 import type { ReadRow } from '../../dispatch/decode-picked-messages.ts';
@@ -38,7 +38,7 @@ import { runDispatcher } from '../dispatch-runner.ts';
 import type { GroupLocks } from '../group-locks.ts';
 import type { LeaderContext } from '../leader-context.ts';
 import { LeaderPart } from '../leader-part.ts';
-import type { InputOf } from '../partition-input.ts';
+import type { InputOf } from '../input-and-effect-types.ts';
 import { adoptLease } from './lease-handover.ts';
 
 /** The check of one request's tokens. */

@@ -3,7 +3,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { LeaseGrant } from '../../dispatch/leases/lease.ts';
 import { DataPartitionState } from '../../groups/data-partition-state.ts';
-import type { ReplyValue, SettleAction } from '../partition-input.ts';
+import type { ReplyValue, SettleAction } from '../input-and-effect-types.ts';
 import { OneQueueLeader, offsetsOf } from '../test/one-queue-leader.ts';
 
 const ack = { kind: 'ack' } as const;

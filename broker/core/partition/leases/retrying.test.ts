@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { GroupState } from '../../../../proto/log/log-messages.ts';
+import { GroupState } from '../../../../proto/log/protobuf-types.ts';
 import { decodeGroupState, encodeGroupState } from '../../groups/checkpoint/group-state-codec.ts';
 import { PrunableEntries } from '../../log/prunable-entries.ts';
 import { OneQueueLeader, offsetsOf } from '../test/one-queue-leader.ts';

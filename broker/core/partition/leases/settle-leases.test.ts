@@ -4,7 +4,7 @@ import { limits } from '../../../../proto/limits.ts';
 import { recoveryEpochAbove } from '../../cluster/recovery/cluster-timeline.ts';
 import { decodeGroupState, encodeGroupState } from '../../groups/checkpoint/group-state-codec.ts';
 import { PrunableEntries } from '../../log/prunable-entries.ts';
-import type { ReplyValue, SettleAction } from '../partition-input.ts';
+import type { ReplyValue, SettleAction } from '../input-and-effect-types.ts';
 import { OneQueueLeader, offsetsOf } from '../test/one-queue-leader.ts';
 
 test('a full set of dead letters loses its oldest, which are counted as overflow', () => {

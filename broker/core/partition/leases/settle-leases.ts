@@ -1,13 +1,16 @@
 import type { ErrorCode } from '../../../../proto/error-catalogue.ts';
 import { limits } from '../../../../proto/limits.ts';
-import type { IEntry } from '../../../../proto/log/log-messages.ts';
-import { expiryErrorOf, isSqsConsumer } from '../../../../proto/shared/diagnosis/sqs-workers.ts';
-import { shownDueTime } from '../../../../proto/shared/postponement.ts';
+import type { IEntry } from '../../../../proto/log/protobuf-types.ts';
+import {
+  expiryErrorOf,
+  isSqsConsumer,
+} from '../../../../proto/shared/diagnosis/sqs-worker-text.ts';
+import { shownDueTime } from '../../../../proto/shared/merge-postpone-rules.ts';
 import { backoffMs } from '../../backoff.ts';
 import type { GroupDispatcher } from '../../dispatch/group-dispatcher.ts';
 import type { Lease, LeaseHolder } from '../../dispatch/leases/lease.ts';
 import { isSameLease } from '../../dispatch/leases/lease-nonce.ts';
-import { retryBackoffMs } from '../../dispatch/retry-policy.ts';
+import { retryBackoffMs } from '../../dispatch/retry-backoff.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import { takenBackReason } from '../../groups/taken-back-messages.ts';
 import { isFailedAttempt } from '../diagnosis/traffic-stats.ts';
@@ -20,10 +23,10 @@ import type {
   SettleItem,
   SettleOutcome,
   TakeBackOutcome,
-} from '../partition-input.ts';
+} from '../input-and-effect-types.ts';
 import { AckCollector, deadEntry, type FailedLease, returnedEntry } from '../settle-entries.ts';
-import { resumeLeases } from './resume-leases.ts';
-import { refuseStaleLease } from './stale-leases.ts';
+import { resumeLeases } from './resume-expired-leases.ts';
+import { refuseStaleLease } from './refuse-stale-lease.ts';
 
 type ActionOf<K extends SettleAction['kind']> = Extract<SettleAction, { readonly kind: K }>;
 

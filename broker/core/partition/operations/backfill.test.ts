@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Entry } from '../../../../proto/log/log-messages.ts';
+import { Entry } from '../../../../proto/log/protobuf-types.ts';
 import type { GroupDefinition } from '../../groups/group-definition.ts';
 import { defaultGroupOptions } from '../../groups/group-options.ts';
 import { applyOne, TestLeader } from '../test/test-leader.ts';

@@ -1,6 +1,6 @@
 import { limits } from '../../../../proto/limits.ts';
 import { lifetimesFeatureLevel, repairsFeatureLevel } from '../../../../proto/log/feature-level.ts';
-import { type IRevivedJob, Outcome, PurgeScope } from '../../../../proto/log/log-messages.ts';
+import { type IRevivedJob, Outcome, PurgeScope } from '../../../../proto/log/protobuf-types.ts';
 import { jobOwnerOf } from '../../dedup/unique-job-ids.ts';
 import type { GroupDispatcher } from '../../dispatch/group-dispatcher.ts';
 import type { EndingMessage } from '../../dispatch/leases/lease.ts';
@@ -9,7 +9,7 @@ import type { StateRow } from '../../groups/message-state-table.ts';
 import { lastTakenBackAttempt } from '../../groups/taken-back-messages.ts';
 import type { LeaderContext } from '../leader-context.ts';
 import { LeaderPart } from '../leader-part.ts';
-import type { InputOf } from '../partition-input.ts';
+import type { InputOf } from '../input-and-effect-types.ts';
 import type { UniqueJobs } from '../publish/unique-jobs.ts';
 import { settledEntry } from '../settle-entries.ts';
 import { deleteMessages } from './delete-messages.ts';

@@ -5,7 +5,7 @@ import { limits } from '../../../../proto/limits.ts';
 import type { LeaseGrant } from '../../dispatch/leases/lease.ts';
 import { decodeGroupState, encodeGroupState } from '../../groups/checkpoint/group-state-codec.ts';
 import { defaultGroupOptions, type GroupOptions } from '../../groups/group-options.ts';
-import type { ReplyValue, SettleAction } from '../partition-input.ts';
+import type { ReplyValue, SettleAction } from '../input-and-effect-types.ts';
 import { applyOne, TestLeader } from '../test/test-leader.ts';
 
 const topic = {

@@ -3,7 +3,7 @@ import {
   type IEntry,
   type IFilledMessage,
   type IMessage,
-} from '../../../../proto/log/log-messages.ts';
+} from '../../../../proto/log/protobuf-types.ts';
 import type { ReadRow } from '../../dispatch/decode-picked-messages.ts';
 import type { GroupDispatcher } from '../../dispatch/group-dispatcher.ts';
 import type { EndingMessage } from '../../dispatch/leases/lease.ts';
@@ -11,9 +11,9 @@ import { messageSize } from '../../groups/data-partition-state.ts';
 import type { DeliveryGroup, Seek } from '../../groups/delivery-group.ts';
 import { backlogStart, isSeekStalled } from '../../groups/group-seek.ts';
 import { orderFieldsOf } from '../../groups/order/order-index.ts';
-import { skippableMessages } from '../../topics/skippable-messages.ts';
+import { skippableMessages } from '../../topics/skip-to-time-hint.ts';
 import { LeaderPart } from '../leader-part.ts';
-import type { InputOf } from '../partition-input.ts';
+import type { InputOf } from '../input-and-effect-types.ts';
 import { settledFieldsOf } from '../settle-entries.ts';
 
 /** The delay before a subscription's seek is retried after a failed write. */

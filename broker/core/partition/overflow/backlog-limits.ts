@@ -3,7 +3,7 @@ import {
   type IMessage,
   type ISettled,
   PurgeScope,
-} from '../../../../proto/log/log-messages.ts';
+} from '../../../../proto/log/protobuf-types.ts';
 import { sumOf } from '../../../../proto/shared/sum.ts';
 import type { EndingMessage } from '../../dispatch/leases/lease.ts';
 import { type DataPartitionState, messageSize } from '../../groups/data-partition-state.ts';

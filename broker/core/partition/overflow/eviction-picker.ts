@@ -2,7 +2,7 @@ import { limits } from '../../../../proto/limits.ts';
 import type { EndingMessage } from '../../dispatch/leases/lease.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import type { MessageAmount } from '../../groups/miscount-repair.ts';
-import { postponedAt, postponedFrom } from '../../postpone/postponed-messages.ts';
+import { postponedAt, postponedFrom } from '../../postpone/postponed-state-lookups.ts';
 
 interface Prioritized extends EndingMessage {
   readonly priority: number;

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Outcome } from '../../../../proto/log/log-messages.ts';
+import { Outcome } from '../../../../proto/log/protobuf-types.ts';
 import { OneQueueLeader, offsetsOf } from '../test/one-queue-leader.ts';
 
 const some = (count: number) => Array.from({ length: count }, () => ({}));

@@ -1,4 +1,4 @@
-import { Entry, type IMessage, Outcome } from '../../../../proto/log/log-messages.ts';
+import { Entry, type IMessage, Outcome } from '../../../../proto/log/protobuf-types.ts';
 import type { EndingMessage } from '../../dispatch/leases/lease.ts';
 import type { DeliveryCandidate } from '../../dispatch/next-offsets-buffer.ts';
 import { messageSize } from '../../groups/data-partition-state.ts';
@@ -6,7 +6,12 @@ import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import type { MessageAmount } from '../../groups/miscount-repair.ts';
 import type { OffsetRun } from '../../groups/offset-index.ts';
 import { LeaderPart } from '../leader-part.ts';
-import type { InputOf, OverQuota, PublishMessage, RefusedOutcome } from '../partition-input.ts';
+import type {
+  InputOf,
+  OverQuota,
+  PublishMessage,
+  RefusedOutcome,
+} from '../input-and-effect-types.ts';
 import { settledEntry } from '../settle-entries.ts';
 import { type BacklogLimit, liveAmountReplacedBy } from './backlog-limits.ts';
 

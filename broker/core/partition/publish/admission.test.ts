@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { ProducerIdentity, PublishOutcome } from '../partition-input.ts';
+import type { ProducerIdentity, PublishOutcome } from '../input-and-effect-types.ts';
 import { OneQueueLeader } from '../test/one-queue-leader.ts';
 
 const producer: ProducerIdentity = { id: 'p', oneShot: false, fingerprint: 0 };

@@ -1,9 +1,9 @@
 // A correction is a send whose entry also drops a waiting message or a dead letter. The router
 // names that original in `replaces`, and gives its publish time as `ttlFrom`. Like a deletion, a
 // correction locks its queue until it is committed.
-import type { IMessage } from '../../../../proto/log/log-messages.ts';
+import type { IMessage } from '../../../../proto/log/protobuf-types.ts';
 import type { LeaderContext } from '../leader-context.ts';
-import type { PublishMessage, RefusedOutcome } from '../partition-input.ts';
+import type { PublishMessage, RefusedOutcome } from '../input-and-effect-types.ts';
 
 const gone = (fact: string): RefusedOutcome => ({
   refused: 'message_gone',

@@ -1,10 +1,10 @@
 import type { ErrorCode } from '../../../../proto/error-catalogue.ts';
 import { limits } from '../../../../proto/limits.ts';
 import { lifetimesFeatureLevel } from '../../../../proto/log/feature-level.ts';
-import type { IDedupRule, IMessage, ISenderRule } from '../../../../proto/log/log-messages.ts';
+import type { IDedupRule, IMessage, ISenderRule } from '../../../../proto/log/protobuf-types.ts';
 import { retryContradiction } from '../../../../proto/shared/check-retry-options.ts';
 import { DedupTable } from '../../dedup/dedup-table.ts';
-import { hasCopyKey } from '../../dedup/moved-job-ids.ts';
+import { hasCopyKey } from '../../dedup/keep-id-across-moves.ts';
 import type { SequenceVerdict } from '../../dedup/producer-sequences.ts';
 import { PendingSenders } from '../../dedup/sender-tables.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
@@ -23,7 +23,7 @@ import type {
   PublishMessage,
   PublishOutcome,
   RefusedOutcome,
-} from '../partition-input.ts';
+} from '../input-and-effect-types.ts';
 import { decideCorrection, lockOriginal, mustCorrectLater } from './message-corrections.ts';
 import { refuseOverQuota } from './quota-check.ts';
 import { ReorderBuffer } from './reorder-buffer.ts';

@@ -1,8 +1,8 @@
-import type { IMessage } from '../../../../proto/log/log-messages.ts';
+import type { IMessage } from '../../../../proto/log/protobuf-types.ts';
 import { reservedTopic } from '../../../../proto/shared/text/topics/mqtt-names.ts';
 import type { DataPartitionState } from '../../groups/data-partition-state.ts';
 import { type DefinitionIdentity, shareOwner } from '../../groups/group-definition.ts';
-import type { OverQuota, RefusedOutcome } from '../partition-input.ts';
+import type { OverQuota, RefusedOutcome } from '../input-and-effect-types.ts';
 
 /**
  * The owner's name, or the id of an automatic topic, a `$share` group or a session. The catalog

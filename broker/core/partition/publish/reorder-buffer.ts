@@ -3,7 +3,7 @@ import { sumOf } from '../../../../proto/shared/sum.ts';
 import type { ProducerSequences } from '../../dedup/producer-sequences.ts';
 import type { LeaderContext } from '../leader-context.ts';
 import { LeaderPart } from '../leader-part.ts';
-import type { InputOf } from '../partition-input.ts';
+import type { InputOf } from '../input-and-effect-types.ts';
 
 type Publish = InputOf<'publish'>;
 

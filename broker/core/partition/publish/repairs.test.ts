@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { ReplyValue } from '../partition-input.ts';
+import type { ReplyValue } from '../input-and-effect-types.ts';
 import { OneQueueLeader, offsetsOf } from '../test/one-queue-leader.ts';
 
 const job = { dedupId: 'a', user: 'ann' } as const;

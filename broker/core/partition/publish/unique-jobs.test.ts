@@ -2,8 +2,8 @@ import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../../proto/limits.ts';
-import { type IEntry, Outcome } from '../../../../proto/log/log-messages.ts';
-import type { ReplyValue } from '../partition-input.ts';
+import { type IEntry, Outcome } from '../../../../proto/log/protobuf-types.ts';
+import type { ReplyValue } from '../input-and-effect-types.ts';
 import { OneQueueLeader, offsetsOf } from '../test/one-queue-leader.ts';
 
 type Options = ConstructorParameters<typeof OneQueueLeader>[0];

@@ -1,14 +1,14 @@
 import { limits } from '../../../../proto/limits.ts';
-import type { IJobOrigin, IMessage, IRevivedJob } from '../../../../proto/log/log-messages.ts';
+import type { IJobOrigin, IMessage, IRevivedJob } from '../../../../proto/log/protobuf-types.ts';
 import type { AckedJob } from '../../dedup/acked-ids.ts';
-import { asOwnJob, hasCopyKey } from '../../dedup/moved-job-ids.ts';
+import { asOwnJob, hasCopyKey } from '../../dedup/keep-id-across-moves.ts';
 import { senderOf, type UniqueIdHolder } from '../../dedup/unique-job-ids.ts';
 import { messageSize } from '../../groups/data-partition-state.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import { historyStartOf } from '../../log/history-start.ts';
-import { scheduledAt } from '../../postpone/postponed-messages.ts';
+import { scheduledAt } from '../../postpone/postponed-state-lookups.ts';
 import type { LeaderContext } from '../leader-context.ts';
-import type { PublishMessage, RefusedOutcome } from '../partition-input.ts';
+import type { PublishMessage, RefusedOutcome } from '../input-and-effect-types.ts';
 
 /** A holder of an id. It has `dueAt` if this leader recorded it before its commit. */
 export type KnownHolder = Omit<UniqueIdHolder, 'from'> & { readonly dueAt?: number };
@@ -61,7 +61,7 @@ const tooManyIds: RefusedOutcome = {
  *
  * A dead letter holds nothing. A redrive or a correction gives it its id back if nobody holds that,
  * and otherwise it runs without one. A moved copy that returns to its queue does the same, but
- * leaves a kept id alone (moved-job-ids.ts).
+ * leaves a kept id alone (keep-id-across-moves.ts).
  *
  * A send is judged only when the fate of its id is known. So it waits behind a cancel, and for an
  * uncommitted entry that drops or revives a holder. A holder that would expire before its next

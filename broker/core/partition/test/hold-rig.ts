@@ -1,5 +1,5 @@
 import * as assert from 'uvu/assert';
-import type { HoldScope } from '../../../../proto/holds.ts';
+import type { HoldScope } from '../../../../proto/nack-hold-types.ts';
 import type { LeaseGrant } from '../../dispatch/leases/lease.ts';
 import type { GroupOptions } from '../../groups/group-options.ts';
 import { OneQueueLeader } from './one-queue-leader.ts';

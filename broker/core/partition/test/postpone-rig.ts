@@ -1,7 +1,7 @@
 // Shortcuts for the tests of postponing: a flood, other messages and workers.
 import type { LeaseGrant } from '../../dispatch/leases/lease.ts';
-import { postponedCount, readyCount } from '../../postpone/postponed-messages.ts';
-import type { InputOf } from '../partition-input.ts';
+import { postponedCount, readyCount } from '../../postpone/postponed-state-lookups.ts';
+import type { InputOf } from '../input-and-effect-types.ts';
 import { OneQueueLeader } from './one-queue-leader.ts';
 
 export const minute = 60_000;

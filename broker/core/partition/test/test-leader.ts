@@ -1,14 +1,19 @@
-import { Entry, type IEntry } from '../../../../proto/log/log-messages.ts';
+import { Entry, type IEntry } from '../../../../proto/log/protobuf-types.ts';
 import { runAllSteps } from '../../../../proto/shared/stepwise-work.ts';
 import { assert } from '../../assert.ts';
-import type { DefinitionChange } from '../../catalog/definition-changes.ts';
+import type { DefinitionChange } from '../../catalog/partition-definition-updates.ts';
 import { DataPartitionState } from '../../groups/data-partition-state.ts';
 import type { OffsetBlock, OffsetRun } from '../../groups/offset-index.ts';
 import { PartitionLog } from '../../log/partition-log.ts';
 import { unpackOffsets } from '../../packed/offset-delta-codec.ts';
 import { matchRule } from '../../postpone/match-rule.ts';
 import type { PartitionLimits } from '../leader-context.ts';
-import type { EffectOf, PartitionEffect, PartitionInput, ReplyValue } from '../partition-input.ts';
+import type {
+  EffectOf,
+  PartitionEffect,
+  PartitionInput,
+  ReplyValue,
+} from '../input-and-effect-types.ts';
 import { PartitionLeader } from '../partition-leader.ts';
 
 type Request = PartitionInput extends infer I

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { packedBatchType } from '../../../../proto/calls/packed-batch.ts';
+import { packedBatchType } from '../../../../proto/calls/packed-batch-media-types.ts';
 import type { Call } from '../../../test/rig/http/call-app.ts';
 import { withBrokerEdge } from '../../../test/rig/http/with-broker-edge.ts';
 

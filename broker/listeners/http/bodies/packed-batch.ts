@@ -1,12 +1,12 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { FastifyInstance } from 'fastify';
-import { packedBatchType } from '../../../../proto/calls/packed-batch.ts';
+import { packedBatchType } from '../../../../proto/calls/packed-batch-media-types.ts';
 import type { ReceiptRun } from '../../../../proto/http/messages.ts';
 import { limits } from '../../../../proto/limits.ts';
 import { BrokerError } from '../../../core/broker-error.ts';
 import { invalidField, payloadProblem } from '../../../router/input-checks.ts';
 import type { SendResult } from '../../../router/messages/message-types.ts';
-import type { Router } from '../../../router/router.ts';
+import type { Router } from '../../../router/router-interface.ts';
 import { startWhenAdmitted } from '../send-admission.ts';
 import { parseAnyJson, partBytesMax, readBody, toParser } from './request-body.ts';
 

@@ -1,5 +1,5 @@
-import * as schemas from '../../../../proto/http/jobs.ts';
-import { endJson } from '../bodies/result-json.ts';
+import * as schemas from '../../../../proto/http/unique-jobs.ts';
+import { endJson } from '../bodies/job-result-json.ts';
 import { withInstants } from '../bodies/timestamps.ts';
 import { routeDefiner } from '../define-route.ts';
 import { disconnectSignalOf } from '../disconnect-signal.ts';

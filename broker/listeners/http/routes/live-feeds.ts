@@ -12,7 +12,7 @@ import {
 import { limits } from '../../../../proto/limits.ts';
 import { sumOf } from '../../../../proto/shared/sum.ts';
 import { parseTime } from '../../../../proto/shared/text/parse-time.ts';
-import type { Identity } from '../../../auth/auth.ts';
+import type { Identity } from '../../../auth/auth-interface.ts';
 import { BrokerError } from '../../../core/broker-error.ts';
 import type { FeedOf } from '../../../router/feed/feed-types.ts';
 import { invalidField } from '../../../router/input-checks.ts';

@@ -1,6 +1,9 @@
 import type { FastifyReply } from 'fastify';
 import { type Static, Type } from 'typebox';
-import { packedBatchType, receiptRunsType } from '../../../../proto/calls/packed-batch.ts';
+import {
+  packedBatchType,
+  receiptRunsType,
+} from '../../../../proto/calls/packed-batch-media-types.ts';
 import { exactObject, QueueName } from '../../../../proto/http/common-schemas.ts';
 import {
   CopyRequest,
@@ -14,7 +17,7 @@ import {
   SendToQueue,
 } from '../../../../proto/http/messages.ts';
 import { limits } from '../../../../proto/limits.ts';
-import type { Identity } from '../../../auth/auth.ts';
+import type { Identity } from '../../../auth/auth-interface.ts';
 import { invalidField } from '../../../router/input-checks.ts';
 import {
   type BatchTarget,

@@ -3,7 +3,7 @@ import { PurgeResult } from '../../../../proto/http/queues.ts';
 import * as schemas from '../../../../proto/http/topics.ts';
 import { limits } from '../../../../proto/limits.ts';
 import { parseTime } from '../../../../proto/shared/text/parse-time.ts';
-import { filterHint } from '../../../../proto/shared/text/topics/topic-filter.ts';
+import { filterHint } from '../../../../proto/shared/text/topics/topic-relative-filter.ts';
 import { invalidField } from '../../../router/input-checks.ts';
 import type { SearchedPage } from '../../../router/lists/list-types.ts';
 import type { ReadTopic } from '../../../router/topics/topic-types.ts';

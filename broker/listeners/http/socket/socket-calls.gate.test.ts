@@ -4,7 +4,7 @@ import { request } from 'node:http';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { frameKinds } from '../../../../proto/calls/call-frames.ts';
-import { callSocket } from '../../../../proto/calls/call-socket.ts';
+import { callSocket } from '../../../../proto/calls/websocket-framing.ts';
 import { type Chasqui, connect } from '../../../../tui/client/client.ts';
 import { rejection } from '../../../../tui/client/test/rejection.ts';
 import { withNodeAndClient } from '../../../../tui/client/test/with-node.ts';

@@ -6,20 +6,20 @@ import {
   type FrameHead,
   frameKinds,
 } from '../../../../proto/calls/call-frames.ts';
-import { callSocket, FrameError } from '../../../../proto/calls/call-socket.ts';
+import { callSocket, FrameError } from '../../../../proto/calls/websocket-framing.ts';
 import { ReceiveRequest, SendMessages, SettleRequest } from '../../../../proto/http/messages.ts';
 import { limits } from '../../../../proto/limits.ts';
 import { HighChurnMap } from '../../../../proto/shared/high-churn-map.ts';
 import { sumOf } from '../../../../proto/shared/sum.ts';
-import type { Identity } from '../../../auth/auth.ts';
+import type { Identity } from '../../../auth/auth-interface.ts';
 import { BrokerError } from '../../../core/broker-error.ts';
 import type { CallOrigin } from '../../../router/diagnosis/refused-program-tracker.ts';
-import type { Reservation } from '../../../runtime/blocking-budget.ts';
+import type { Reservation } from '../../../runtime/blocking-memory-budget.ts';
 import { readPackedBatch } from '../bodies/packed-batch.ts';
 import { parseAnyJson, parseSendBody, readBody, type Validate } from '../bodies/request-body.ts';
 import { GroupParams } from '../define-route.ts';
 import { checkRequestPart, reportFailure, toProblem } from '../error-responses.ts';
-import { countFailed } from '../heartbeat-rate-limit.ts';
+import { countFailed } from '../settle-call-rate-limit.ts';
 import { recordFailure } from '../report-refusals.ts';
 import {
   bearerToken,

@@ -4,8 +4,12 @@ import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type FrameHead, frameKinds } from '../../../../proto/calls/call-frames.ts';
-import { buildWebSocketFrame, callSocket, opcodes } from '../../../../proto/calls/call-socket.ts';
-import { packedBatchType } from '../../../../proto/calls/packed-batch.ts';
+import {
+  buildWebSocketFrame,
+  callSocket,
+  opcodes,
+} from '../../../../proto/calls/websocket-framing.ts';
+import { packedBatchType } from '../../../../proto/calls/packed-batch-media-types.ts';
 import { CallResponseReader } from '../../../../proto/calls/response-reader.ts';
 import { ReceiveRequest, SendMessages, SettleRequest } from '../../../../proto/http/messages.ts';
 import { type Chasqui, connect } from '../../../../tui/client/client.ts';

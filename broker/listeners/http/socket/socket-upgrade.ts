@@ -1,7 +1,7 @@
 import { type IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import { callSocket } from '../../../../proto/calls/call-socket.ts';
+import { callSocket } from '../../../../proto/calls/websocket-framing.ts';
 import { BrokerError } from '../../../core/broker-error.ts';
 import { addRoute, type RestRoute, type RouteContext } from '../request-middleware.ts';
 import { type CallSchemas, compileSchemas, SocketCalls } from './socket-calls.ts';

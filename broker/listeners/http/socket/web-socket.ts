@@ -10,9 +10,9 @@ import {
   FrameError,
   opcodes,
   WebSocketReader,
-} from '../../../../proto/calls/call-socket.ts';
+} from '../../../../proto/calls/websocket-framing.ts';
 import { BrokerError } from '../../../core/broker-error.ts';
-import { createPingResponder } from '../../ping-responder.ts';
+import { createPingResponder } from '../../web-socket-ping-responder.ts';
 
 /**
  * How long a socket with open calls may be silent. A heartbeat then keeps proxies from closing it.

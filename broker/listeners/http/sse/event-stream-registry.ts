@@ -1,13 +1,13 @@
 import { limits } from '../../../../proto/limits.ts';
 import { BrokerError } from '../../../core/broker-error.ts';
-import { leasesOf } from '../../../router/groups/group-consumer.ts';
+import { leasesOf } from '../../../router/groups/in-broker-consumer.ts';
 import type { SettleRequest, SettleResult } from '../../../router/messages/message-types.ts';
 import {
   ConsumerStream,
   type ListenerClock,
   leaseEnd,
   type StreamOptions,
-} from './event-stream.ts';
+} from './consumer-stream.ts';
 import { InFlightEvents } from './in-flight-events.ts';
 
 const tickMs = 250;

@@ -6,13 +6,13 @@ import { limits } from '../../../../proto/limits.ts';
 import { sumOf } from '../../../../proto/shared/sum.ts';
 import { BrokerError } from '../../../core/broker-error.ts';
 import type { FeedMessage, FeedView } from '../../../router/feed/feed-types.ts';
-import type { Reservation } from '../../../runtime/blocking-budget.ts';
+import type { Reservation } from '../../../runtime/blocking-memory-budget.ts';
 import { feedEvent } from '../bodies/message-json.ts';
 import { clientGone } from '../long-polls.ts';
 import type { RouteContext } from '../request-middleware.ts';
 import { tickToBuild, UnsentResponses } from '../unsent-responses.ts';
 import { endEvent, heartbeat, streamFailureOf, streamHeaders } from './event-format.ts';
-import type { FeedViewer } from './feed-viewers.ts';
+import type { FeedViewer } from './feed-viewer-limiter.ts';
 
 interface FeedStreamOptions extends FeedViewer {
   /**

@@ -3,7 +3,7 @@ import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
-import { nodeUri } from '../../../../proto/shared/text/node-uri.ts';
+import { nodeUri } from '../../../../proto/shared/text/node-certificate-uri.ts';
 import { signCertificate } from '../../../admin/sign-certificate.ts';
 import { slowly, waitUntil } from '../../rig/wait-until.ts';
 import { follow } from '../follow-guide.ts';

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import type { Cluster } from '../../../../proto/http/cluster.ts';
 import type { NodeSettings } from '../../../main.ts';
-import type { ClusterSettings } from '../../../start/cluster-settings.ts';
+import type { ClusterSettings } from '../../../start/cluster-settings-types.ts';
 import { SlowDisk } from '../disks/slow-disk.ts';
 import { type RestResponse, requestWithRetries } from '../http/request-with-retries.ts';
 import { withTemporaryDirectory } from '../temporary-directory.ts';

@@ -1,8 +1,8 @@
-import type { Auth, Identity } from '../../../auth/auth.ts';
+import type { Auth, Identity } from '../../../auth/auth-interface.ts';
 import { BrokerError } from '../../../core/broker-error.ts';
 import type { ListenerContext } from '../../../listeners/listener.ts';
 import type { GroupCalls } from '../../../router/groups/group-types.ts';
-import type { Router } from '../../../router/router.ts';
+import type { Router } from '../../../router/router-interface.ts';
 import { AdmissionQueues } from '../../../runtime/admission-queue.ts';
 import { NodeMemory } from '../../../runtime/node-memory.ts';
 import { type Call, callerOf } from './call-app.ts';

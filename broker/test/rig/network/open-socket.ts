@@ -6,7 +6,7 @@ import {
   type FrameHead,
   frameKinds,
 } from '../../../../proto/calls/call-frames.ts';
-import { callSocket, WebSocketReader } from '../../../../proto/calls/call-socket.ts';
+import { callSocket, WebSocketReader } from '../../../../proto/calls/websocket-framing.ts';
 import type { TestNode } from '../with-node.ts';
 
 export type Body = string | Buffer;

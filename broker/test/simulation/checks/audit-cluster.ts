@@ -1,6 +1,6 @@
 import { StorageError } from '../../../../storage-adapters/storage-adapter.ts';
 import { DataPartitionState } from '../../../core/groups/data-partition-state.ts';
-import type { Router } from '../../../router/router.ts';
+import type { Router } from '../../../router/router-interface.ts';
 import type { Random } from '../random.ts';
 import type { SimulatedNode } from '../simulated-node.ts';
 import { codeOf, ResponseLost } from '../world.ts';

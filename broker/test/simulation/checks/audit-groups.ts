@@ -2,8 +2,8 @@ import type { ErrorCode } from '../../../../proto/error-catalogue.ts';
 import type { Actor } from '../../../core/catalog/access/authorize.ts';
 import type { GroupView } from '../../../router/lists/view-types.ts';
 import type { MessageStatus } from '../../../router/messages/message-types.ts';
-import type { Router } from '../../../router/router.ts';
-import type { BrowseState } from '../../../runtime/queries/partition-query.ts';
+import type { Router } from '../../../router/router-interface.ts';
+import type { BrowseState } from '../../../runtime/queries/partition-query-types.ts';
 import { shownState } from '../models/naive-postponing.ts';
 import {
   countsOf,

@@ -1,4 +1,9 @@
-import { Entry, type IEntry, type IMessage, Outcome } from '../../../../proto/log/log-messages.ts';
+import {
+  Entry,
+  type IEntry,
+  type IMessage,
+  Outcome,
+} from '../../../../proto/log/protobuf-types.ts';
 import { toMessageUuid } from '../../../../proto/log/message-uuid.ts';
 import { payloadOf } from '../models/naive-queue.ts';
 import type { AuditedCluster } from './audited.ts';

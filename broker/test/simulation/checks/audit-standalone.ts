@@ -1,6 +1,6 @@
 import { crc32 } from 'node:zlib';
 import { MemoryStorageAdapter } from '../../../../storage-adapters/memory-storage-adapter.ts';
-import { isStaged } from '../../../core/postpone/postponed-messages.ts';
+import { isStaged } from '../../../core/postpone/postponed-state-lookups.ts';
 import { hostingPartitionsOf } from '../../../core/routing/hosting-partitions.ts';
 import type { QueueRunner } from '../../../runtime/partition/partition-runner.ts';
 import { installSnapshot } from '../../../runtime/store/snapshot.ts';

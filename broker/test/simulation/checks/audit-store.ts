@@ -1,4 +1,4 @@
-import { Entry } from '../../../../proto/log/log-messages.ts';
+import { Entry } from '../../../../proto/log/protobuf-types.ts';
 import type { LogRow } from '../../../../storage-adapters/storage-adapter.ts';
 import { isRowRetained } from '../../../runtime/store/prune.ts';
 import { reachesNaively } from '../models/naive-filter.ts';

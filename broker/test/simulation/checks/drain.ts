@@ -1,4 +1,4 @@
-import type { Router } from '../../../router/router.ts';
+import type { Router } from '../../../router/router-interface.ts';
 import { isLive } from '../models/naive-queue.ts';
 import { areSeeksStalled } from './audit-contents.ts';
 import { type LiveGroup, liveGroups } from './audit-groups.ts';

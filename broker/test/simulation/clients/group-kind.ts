@@ -1,6 +1,6 @@
 import type { ErrorCode } from '../../../../proto/error-catalogue.ts';
 import type { GroupCalls } from '../../../router/groups/group-types.ts';
-import type { Router } from '../../../router/router.ts';
+import type { Router } from '../../../router/router-interface.ts';
 import type { NameRegister } from '../world.ts';
 
 /** The differences between queues and subscriptions, for clients that use both alike. */

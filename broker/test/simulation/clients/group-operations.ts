@@ -1,4 +1,4 @@
-import type { GroupCounts } from '../../../runtime/queries/partition-query.ts';
+import type { GroupCounts } from '../../../runtime/queries/partition-query-types.ts';
 import type { Random } from '../random.ts';
 import { attempt, type World } from '../world.ts';
 import type { GroupKind } from './group-kind.ts';

@@ -1,6 +1,6 @@
 import { AuthenticatedUser } from '../../../auth/authenticated-user.ts';
 import type { Actor } from '../../../core/catalog/access/authorize.ts';
-import type { Router } from '../../../router/router.ts';
+import type { Router } from '../../../router/router-interface.ts';
 import type { NodeRuntime } from '../../../runtime/node-runtime.ts';
 import type { NaivePermissions } from '../models/naive-permissions.ts';
 import type { Random } from '../random.ts';

@@ -1,6 +1,6 @@
-import type { IEntry } from '../../../../proto/log/log-messages.ts';
+import type { IEntry } from '../../../../proto/log/protobuf-types.ts';
 import { Grants } from '../../../auth/grants.ts';
-import type { Router } from '../../../router/router.ts';
+import type { Router } from '../../../router/router-interface.ts';
 import type { NodeRuntime } from '../../../runtime/node-runtime.ts';
 import type { Random } from '../random.ts';
 import { attempt, type Participant, sleepRandomly, type World } from '../world.ts';

@@ -1,4 +1,4 @@
-import type { LiveMessage, MqttTopicService } from '../../../router/mqtt/mqtt-topics.ts';
+import type { LiveMessage, MqttTopicService } from '../../../router/mqtt/mqtt-topic-service.ts';
 import type { NodeRouter } from '../../../router/node-router.ts';
 import type { NaivePartition } from '../models/naive-partition.ts';
 import { isAscending } from '../models/naive-queue.ts';

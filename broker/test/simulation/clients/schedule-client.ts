@@ -1,5 +1,5 @@
 import type { ErrorCode } from '../../../../proto/error-catalogue.ts';
-import type { Router } from '../../../router/router.ts';
+import type { Router } from '../../../router/router-interface.ts';
 import type {
   ScheduleMessage,
   SchedulePatch,

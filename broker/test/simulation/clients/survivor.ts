@@ -1,5 +1,5 @@
 import type { Delivery, SettleRequest } from '../../../router/messages/message-types.ts';
-import type { Router } from '../../../router/router.ts';
+import type { Router } from '../../../router/router-interface.ts';
 import type { Random } from '../random.ts';
 import type { World } from '../world.ts';
 

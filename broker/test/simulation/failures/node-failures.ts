@@ -1,5 +1,5 @@
 import { StorageError } from '../../../../storage-adapters/storage-adapter.ts';
-import { ReplicaTrouble } from '../../../runtime/store/store-loss.ts';
+import { ReplicaTrouble } from '../../../runtime/store/classify-store-errors.ts';
 import type { SimulatedDisk } from '../simulated-disk.ts';
 
 export function causeOf(error: Error): string {

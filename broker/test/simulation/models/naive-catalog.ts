@@ -1,4 +1,4 @@
-import { Entry, type IEntry } from '../../../../proto/log/log-messages.ts';
+import { Entry, type IEntry } from '../../../../proto/log/protobuf-types.ts';
 import { partitionOfQueue, partitionsOfTopic } from '../../../../proto/log/partition-hash.ts';
 
 interface NaiveStart {

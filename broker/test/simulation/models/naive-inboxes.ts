@@ -4,7 +4,7 @@ import type {
   IInboxChange,
   IInboxDefined,
   IMessage,
-} from '../../../../proto/log/log-messages.ts';
+} from '../../../../proto/log/protobuf-types.ts';
 import { reachesNaively } from './naive-filter.ts';
 import type { NaivePublished } from './naive-topics.ts';
 import { must } from './naive-violation.ts';

@@ -1,4 +1,4 @@
-import { Entry, type IEntry, Outcome, PurgeScope } from '../../../../proto/log/log-messages.ts';
+import { Entry, type IEntry, Outcome, PurgeScope } from '../../../../proto/log/protobuf-types.ts';
 import { reachesNaively } from './naive-filter.ts';
 import { NaiveInboxes } from './naive-inboxes.ts';
 import { mayReturnEarly, postpone, setPostponeRule, shownState } from './naive-postponing.ts';

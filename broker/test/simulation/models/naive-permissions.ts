@@ -1,4 +1,4 @@
-import { Entry } from '../../../../proto/log/log-messages.ts';
+import { Entry } from '../../../../proto/log/protobuf-types.ts';
 import type { NaiveCatalog } from './naive-catalog.ts';
 
 interface State {

@@ -1,5 +1,5 @@
-import type { IPostponeRule, IReturned } from '../../../../proto/log/log-messages.ts';
-import { undatedAt } from '../../../../proto/shared/postponement.ts';
+import type { IPostponeRule, IReturned } from '../../../../proto/log/protobuf-types.ts';
+import { undatedAt } from '../../../../proto/shared/merge-postpone-rules.ts';
 import {
   find,
   inIntervals,

@@ -1,4 +1,4 @@
-import { type IEntry, type IFilledMessage, Outcome } from '../../../../proto/log/log-messages.ts';
+import { type IEntry, type IFilledMessage, Outcome } from '../../../../proto/log/protobuf-types.ts';
 import type { NaivePublished } from './naive-topics.ts';
 import { must } from './naive-violation.ts';
 

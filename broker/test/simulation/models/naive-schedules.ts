@@ -1,5 +1,5 @@
 import { limits } from '../../../../proto/limits.ts';
-import type { IEntry, IRun } from '../../../../proto/log/log-messages.ts';
+import type { IEntry, IRun } from '../../../../proto/log/protobuf-types.ts';
 import { must } from './naive-violation.ts';
 
 type Definition = NonNullable<IEntry['scheduleDefined']>;

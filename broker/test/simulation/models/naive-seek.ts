@@ -1,4 +1,4 @@
-import { type ISeekBegun, type ISought, Outcome } from '../../../../proto/log/log-messages.ts';
+import { type ISeekBegun, type ISought, Outcome } from '../../../../proto/log/protobuf-types.ts';
 import { reachesNaively } from './naive-filter.ts';
 import {
   acceptAgain,

@@ -1,5 +1,5 @@
 import { limits } from '../../../../proto/limits.ts';
-import type { IEntry } from '../../../../proto/log/log-messages.ts';
+import type { IEntry } from '../../../../proto/log/protobuf-types.ts';
 import { must } from './naive-violation.ts';
 
 /** A topic message in the log, independent of subscriptions. */

@@ -1,4 +1,4 @@
-import { type IMessage, Outcome } from '../../../../proto/log/log-messages.ts';
+import { type IMessage, Outcome } from '../../../../proto/log/protobuf-types.ts';
 import { end, isLive, type NaiveMessage, type NaiveQueue } from './naive-queue.ts';
 import { must } from './naive-violation.ts';
 

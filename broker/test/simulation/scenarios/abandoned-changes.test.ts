@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { ProposalOutcome } from '../../../core/cluster/replica/replica-input.ts';
+import type { ProposalOutcome } from '../../../core/cluster/replica/replica-inputs-and-effects.ts';
 import { Simulation } from '../simulation.ts';
 import { calmCluster } from './calm-cluster.ts';
 import { ScenarioClient } from './scenario-client.ts';

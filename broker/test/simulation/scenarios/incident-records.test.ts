@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Router } from '../../../router/router.ts';
+import type { Router } from '../../../router/router-interface.ts';
 import { Simulation } from '../simulation.ts';
 import { calmCluster } from './calm-cluster.ts';
 

@@ -1,7 +1,7 @@
 // Receives that wait for a subscription with many partitions (backlog-watch.ts).
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { PeerUnreachable } from '../../../runtime/membership/peer-network.ts';
+import { PeerUnreachable } from '../../../runtime/membership/peer-network-types.ts';
 import type { WatchResponse } from '../../../runtime/waiting/backlog-watch-protocol.ts';
 import { WatchedCluster } from './watched-cluster.ts';
 

@@ -4,7 +4,7 @@ import type {
   SendResult,
   SettleResult,
 } from '../../../router/messages/message-types.ts';
-import type { Router } from '../../../router/router.ts';
+import type { Router } from '../../../router/router-interface.ts';
 import type { AuditedCluster } from '../checks/audited.ts';
 import { Random } from '../random.ts';
 import type { SimulatedNode } from '../simulated-node.ts';

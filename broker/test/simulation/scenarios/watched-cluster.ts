@@ -4,8 +4,8 @@ import type {
   ReceiveRequest,
   SettleRequest,
 } from '../../../router/messages/message-types.ts';
-import type { Router } from '../../../router/router.ts';
-import type { PeerCall, PeerResponse } from '../../../runtime/membership/peer-network.ts';
+import type { Router } from '../../../router/router-interface.ts';
+import type { PeerCall, PeerResponse } from '../../../runtime/membership/peer-network-types.ts';
 import { Simulation } from '../simulation.ts';
 import { calmCluster } from './calm-cluster.ts';
 

@@ -8,7 +8,7 @@ import { listText } from '../../text/join-words.ts';
 import { type Advice, type ClusterHealth, defineNodeCause } from '../cause-definition.ts';
 import { formatCount } from '../format-text.ts';
 import { partitionListText } from './stalled-replicas.ts';
-import { checkNodesAdvice } from './unhealthy-nodes.ts';
+import { checkNodesAdvice } from './unhealthy-node-causes.ts';
 
 type ClusterNode = ClusterHealth['nodes'][number];
 type Partition = ClusterHealth['partitions'][number];

@@ -6,7 +6,7 @@ import { partitionsStoppedOn } from '../../replica-catch-up.ts';
 import { listText } from '../../text/join-words.ts';
 import { type ClusterHealth, defineNodeCause } from '../cause-definition.ts';
 import { partitionListText } from './stalled-replicas.ts';
-import { checkNodesAdvice } from './unhealthy-nodes.ts';
+import { checkNodesAdvice } from './unhealthy-node-causes.ts';
 
 /** Whether a node's replica of the catalog has diverged. The node then counts as cut off. */
 export const hasDivergedCatalog = (name: string, { partitions }: ClusterHealth): boolean =>

@@ -2,7 +2,7 @@
 // decides what is soon, for events and metrics too. cause-definition.ts explains a row.
 
 import { type ClusterHealth, defineNodeCause, type NodeCauseRow } from '../cause-definition.ts';
-import { checkNodesAdvice } from './unhealthy-nodes.ts';
+import { checkNodesAdvice } from './unhealthy-node-causes.ts';
 
 const expiriesOf = (wanted: string, { expiries = [] }: ClusterHealth['nodes'][number]) =>
   expiries.filter(({ kind }) => kind === wanted).map(({ kind: _, ...facts }) => facts);

@@ -25,7 +25,7 @@ import {
   tooFewReplicasRow,
 } from './replica-causes.ts';
 import { partitionListText, stalledReplicaRow } from './stalled-replicas.ts';
-import { checkNodesAdvice, healthProblemRows } from './unhealthy-nodes.ts';
+import { checkNodesAdvice, healthProblemRows } from './unhealthy-node-causes.ts';
 import { zoneRows } from './zone-risks.ts';
 
 type ClusterNode = ClusterHealth['nodes'][number];

@@ -5,7 +5,7 @@ import { plannedReplicas } from '../../replica-catch-up.ts';
 import { listText } from '../../text/join-words.ts';
 import { type ClusterHealth, defineNodeCause } from '../cause-definition.ts';
 import { partitionListText } from './stalled-replicas.ts';
-import { checkNodesAdvice } from './unhealthy-nodes.ts';
+import { checkNodesAdvice } from './unhealthy-node-causes.ts';
 
 type Partition = ClusterHealth['partitions'][number];
 

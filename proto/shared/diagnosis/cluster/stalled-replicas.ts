@@ -5,7 +5,7 @@ import { isStalled, remainingBytesOf, stalledAfterMs } from '../../replica-catch
 import { listText } from '../../text/join-words.ts';
 import { type ClusterHealth, defineNodeCause } from '../cause-definition.ts';
 import { formatAge } from '../format-text.ts';
-import { checkNodesAdvice } from './unhealthy-nodes.ts';
+import { checkNodesAdvice } from './unhealthy-node-causes.ts';
 
 /** Names a `listText` of partitions: `partition 3`, or `partitions 3 and 5`. */
 export const partitionListText = (list: string): string =>

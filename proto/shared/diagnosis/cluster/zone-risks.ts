@@ -4,7 +4,7 @@ import { zonesFeatureLevel } from '../../../log/feature-level.ts';
 import { catalogPartition } from '../../../log/partition-hash.ts';
 import { listText } from '../../text/join-words.ts';
 import { type ClusterHealth, defineNodeCause, type NodeCauseRow } from '../cause-definition.ts';
-import { checkNodesAdvice } from './unhealthy-nodes.ts';
+import { checkNodesAdvice } from './unhealthy-node-causes.ts';
 
 type Partition = ClusterHealth['partitions'][number];
 

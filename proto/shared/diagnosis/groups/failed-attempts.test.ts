@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { AttemptStats } from './attempt-stats.ts';
-import type { GroupHealth } from './group-health.ts';
+import type { AttemptStats } from './attempt-stats-types.ts';
+import type { GroupHealth } from './health-facts.ts';
 import { verdictOf } from './verdict.ts';
 
 const now = 86_400_000;

@@ -7,8 +7,8 @@
 // begins no such minute, because dead letters are a cause of their own.
 import { sumOf } from '../../sum.ts';
 import { causeIdOf, groupByCause } from '../error-pattern.ts';
-import { expiryErrorOf, sqsConsumerPrefix } from '../sqs-workers.ts';
-import type { GroupHealth, Symptoms } from './group-health.ts';
+import { expiryErrorOf, sqsConsumerPrefix } from '../sqs-worker-text.ts';
+import type { GroupHealth, Symptoms } from './health-facts.ts';
 
 /** Older dead letters are no failure. */
 export const recentDeadMs = 3_600_000;

@@ -5,7 +5,7 @@
 import { deadHeaderPrefix } from '../../../options.ts';
 import { searchTerm, termsOf } from '../../text/search/search-term.ts';
 import type { Advice, AdviceInput, AdvisedCommand } from '../cause-definition.ts';
-import type { FailureCause } from '../comparison/failure-causes.ts';
+import type { FailureCause } from '../comparison/failure-cause-types.ts';
 import { isRemoteError, isThrottling } from '../error-pattern.ts';
 import { formatCount } from '../format-text.ts';
 import { isLeaseExpiryError } from './failed-attempts.ts';

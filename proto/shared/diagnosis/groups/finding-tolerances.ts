@@ -5,13 +5,13 @@
 import { groupOptions } from '../../../options.ts';
 import type { CauseAllowance } from '../cause-definition.ts';
 import { areFailuresAllowed, failedOrLostPercent } from './failed-attempts.ts';
-import type { GroupHealth } from './group-health.ts';
+import type { GroupHealth } from './health-facts.ts';
 import {
   deliverableCounts,
   groupLatenessOf,
   unservedWait,
   waitingCount,
-} from './waiting-messages.ts';
+} from './count-waiting-messages.ts';
 
 const hourMs = 3_600_000;
 /** The values that the advice offers. They are few, so that the advice rarely changes. */

@@ -12,7 +12,7 @@ import {
   waitingCount,
   waitingFacts,
   waitingText,
-} from './waiting-messages.ts';
+} from './count-waiting-messages.ts';
 
 /** A leader forgets its counts of expired and dropped messages this long after the last one. */
 export const lossRememberedMs = 3_600_000;

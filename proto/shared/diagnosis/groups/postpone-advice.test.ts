@@ -4,7 +4,7 @@ import { limits } from '../../../limits.ts';
 import { adviceOf } from '../advice.ts';
 import { fullAdviceText } from '../cause-definition.ts';
 import type { WaitFinding } from '../comparison/wait-findings.ts';
-import type { GroupHealth, Symptoms } from './group-health.ts';
+import type { GroupHealth, Symptoms } from './health-facts.ts';
 import { verdictOf } from './verdict.ts';
 
 const now = 10_000_000;

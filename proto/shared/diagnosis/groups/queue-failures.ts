@@ -10,7 +10,7 @@ import {
   defineQueueCause,
 } from '../cause-definition.ts';
 import { noLeaderRow, tooFewReplicasRow } from '../cluster/replica-causes.ts';
-import { checkNodesAdvice } from '../cluster/unhealthy-nodes.ts';
+import { checkNodesAdvice } from '../cluster/unhealthy-node-causes.ts';
 import { commonestError, isThrottling } from '../error-pattern.ts';
 import {
   capitalized,
@@ -36,8 +36,8 @@ import { adviseOnFailures, throttlingAdvice } from './failure-advice.ts';
 import { allowedFailures } from './finding-tolerances.ts';
 import { changeFacts } from './load-changes.ts';
 import { allowedLosses } from './lost-messages.ts';
-import { adviseOnNotMoved, notMovedText } from './unmoved-dead-letters.ts';
-import { deliverableCounts, waitingFacts, waitingText } from './waiting-messages.ts';
+import { adviseOnNotMoved, notMovedText } from './unmoved-dead-letter-advice.ts';
+import { deliverableCounts, waitingFacts, waitingText } from './count-waiting-messages.ts';
 
 /**
  * A time with a tenth of a second, because two times that differ by less than a second may stand

@@ -7,12 +7,12 @@ import type { HealthProblem } from '../cluster/node-problems.ts';
 import { formatAge, formatCount, formatRunTime } from '../format-text.ts';
 import { deliveryLimitOf, isDeliveryStopped } from './delivery-limits.ts';
 import { allowedWait, chosenWait } from './finding-tolerances.ts';
-import { isConsumed } from './group-health.ts';
+import { isConsumed } from './health-facts.ts';
 import { changeLines } from './load-change-text.ts';
 import { changeFacts } from './load-changes.ts';
 import { expiringRow } from './lost-messages.ts';
 import { withPostponeOffer } from './postpone-advice.ts';
-import { fallingBehindRow, waitsForNodeRow } from './queue-throughput.ts';
+import { fallingBehindRow, waitsForNodeRow } from './throughput-causes.ts';
 import { adviseOnLongLease, adviseOnNoConsumers, freeSlotsOf } from './wait-advice.ts';
 import {
   deliverableCounts,
@@ -21,8 +21,8 @@ import {
   waitingFacts,
   waitingText,
   waitsForJobs,
-} from './waiting-messages.ts';
-import { onHoldRow } from './worker-holds.ts';
+} from './count-waiting-messages.ts';
+import { onHoldRow } from './on-hold-cause.ts';
 
 const deadlockMs = 5_000;
 

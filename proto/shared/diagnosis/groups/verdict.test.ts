@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { mergeLimits } from './delivery-limits.ts';
-import type { GroupHealth, Symptoms } from './group-health.ts';
+import type { GroupHealth, Symptoms } from './health-facts.ts';
 import { messageCountOf, verdictOf } from './verdict.ts';
 
 /**

@@ -11,14 +11,14 @@ import {
   shownFacts,
 } from '../cause-definition.ts';
 import type { CauseEffect } from '../cause-effects.ts';
-import { listedCausesMax } from '../comparison/failure-causes.ts';
+import { listedCausesMax } from '../comparison/failure-cause-types.ts';
 import { instantOf } from '../format-text.ts';
 import { allowedWait } from './finding-tolerances.ts';
-import type { GroupHealth } from './group-health.ts';
+import type { GroupHealth } from './health-facts.ts';
 import { lostMessagesRow } from './lost-messages.ts';
 import { postponedRow } from './postponed-messages.ts';
 import { failureRows } from './queue-failures.ts';
-import { keepingUpRow } from './queue-throughput.ts';
+import { keepingUpRow } from './throughput-causes.ts';
 import { warningRows } from './queue-warnings.ts';
 
 export type { Reason, Severity };

@@ -6,7 +6,7 @@
 import { limits } from '../../../limits.ts';
 import type { Advice, AdviceInput } from '../cause-definition.ts';
 import { culpritsIn, waitFindingsIn } from '../comparison/wait-findings.ts';
-import type { GroupHealth } from './group-health.ts';
+import type { GroupHealth } from './health-facts.ts';
 import { changesIn, isRunTimeUsual } from './load-changes.ts';
 import { withPostponeOffer } from './postpone-advice.ts';
 

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { parseSearch } from '../../../../broker/core/search/parse-search.ts';
-import type { IMessage } from '../../../log/log-messages.ts';
+import type { IMessage } from '../../../log/protobuf-types.ts';
 import { guessJsonTerm, searchTerm } from './search-term.ts';
 
 const finds = (term: string, message: IMessage) =>

@@ -1,7 +1,7 @@
 import { isProcessAlive } from '../../../client/internal.ts';
 import type { CommandContext } from '../../command.ts';
 import { CommandError } from '../../command-error.ts';
-import { isNodeReady } from '../local-node.ts';
+import { isNodeReady } from '../find-local-node.ts';
 import { pollUntil } from '../poll-until.ts';
 import {
   type ClusterClaim,

@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { makeDevCertificates } from '../../../../broker/admin/dev-certificates.ts';
 import { withTemporaryDirectory } from '../../../../broker/test/rig/temporary-directory.ts';
-import { advertiseWarning } from '../../serve/certificate-hosts.ts';
+import { advertiseWarning } from '../../serve/certificate-host-check.ts';
 import type { ServeSettings } from '../../serve/node-options.ts';
 import { anyLocalAddress, failoverWarning, planAddresses } from './node-addresses.ts';
 

@@ -3,7 +3,7 @@ import { isIP } from 'node:net';
 import { withoutSecrets } from '../../../../proto/shared/text/redact-secrets.ts';
 import { isWildcard } from '../../../client/internal.ts';
 import { usageError } from '../../command-error.ts';
-import { hostOf, lacksHost } from '../../serve/certificate-hosts.ts';
+import { hostOf, lacksHost } from '../../serve/certificate-host-check.ts';
 import type { ServeSettings } from '../../serve/node-options.ts';
 import { localMqttAddress, localSqsAddresses } from '../plan-node.ts';
 

@@ -7,7 +7,7 @@ import { NodeLog } from '../node-log.ts';
 import { pollUntil } from '../poll-until.ts';
 import { superviseProcess } from '../supervise-process.ts';
 import { type DependentProcess, spawnDependentProcess } from './dependent-process.ts';
-import type { ZooKeeperProgram } from './find-zookeeper.ts';
+import type { ZooKeeperProgram } from './find-or-install-zookeeper.ts';
 
 /** A ZooKeeper server for a local cluster. */
 export interface LocalZooKeeper extends DependentProcess {

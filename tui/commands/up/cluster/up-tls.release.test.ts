@@ -6,7 +6,7 @@ import { zookeeperPackages } from '../../../../broker/test/rig/cluster/with-zook
 import { missingPackage, testUnless } from '../../../../broker/test/rig/test-unless.ts';
 import { slowly, waitUntil } from '../../../../broker/test/rig/wait-until.ts';
 import { spawnShell } from '../../test/spawn-chasqui.ts';
-import { isReady } from '../local-node.ts';
+import { isReady } from '../find-local-node.ts';
 import { withLocalCluster } from './test/with-local-cluster.ts';
 
 const test = testUnless(missingPackage(...zookeeperPackages));

@@ -2,7 +2,7 @@
 // commands and the screen.
 import type { ClusterView } from '../../../../broker/router/cluster/cluster-view.ts';
 import type { ClusterHealth } from '../../../../proto/shared/diagnosis/cause-definition.ts';
-import type { GroupHealth } from '../../../../proto/shared/diagnosis/groups/group-health.ts';
+import type { GroupHealth } from '../../../../proto/shared/diagnosis/groups/health-facts.ts';
 
 export const now = Date.parse('2030-01-01T12:00:00Z');
 const since = now - 120_000;

@@ -2,7 +2,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { renderToString } from 'ink';
 import type { Picture } from '../../draw-frame.ts';
 import type { TerminalStyle } from '../terminal-style.ts';
-import { ScreenLayout } from './full-screen.tsx';
+import { ScreenLayout } from './screen-layout.tsx';
 import { TerminalStyleContext } from './row.tsx';
 
 /** Draws a picture without a terminal. The text has Ink's escape sequences. */

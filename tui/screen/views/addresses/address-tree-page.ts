@@ -23,7 +23,13 @@ import { publishAction } from '../../messages/topic-browser.ts';
 import type { Page, PlacedPane, ScreenAction } from '../../page.ts';
 import { commandAction } from '../../run-command-form.ts';
 import type { Screen } from '../../screen.ts';
-import { type Area, type Box, type Size, splitColumns, splitRows } from '../../terminal/box.ts';
+import {
+  type Area,
+  type Box,
+  type Size,
+  splitColumns,
+  splitRows,
+} from '../../terminal/areas-and-borders.ts';
 import { type Line, span } from '../../terminal/styled-line.ts';
 import { truncateName } from '../../terminal/text-width.ts';
 import { chartPane } from '../queues/chart-pane.ts';

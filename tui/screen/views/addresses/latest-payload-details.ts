@@ -10,7 +10,7 @@ import {
   previewLines,
   summaryOf,
 } from '../../messages/payload-rendering.ts';
-import type { Size } from '../../terminal/box.ts';
+import type { Size } from '../../terminal/areas-and-borders.ts';
 import { type Line, span } from '../../terminal/styled-line.ts';
 import { longestUsualGap, plotLines } from './value-plots.ts';
 

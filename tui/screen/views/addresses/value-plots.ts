@@ -1,5 +1,5 @@
 import { timeOfDayText } from '../../../text/number-text.ts';
-import { clamp, type Size } from '../../terminal/box.ts';
+import { clamp, type Size } from '../../terminal/areas-and-borders.ts';
 import {
   curveRows,
   labelLine,

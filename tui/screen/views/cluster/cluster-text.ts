@@ -6,7 +6,7 @@ import {
   moveNodesText,
   moveOf,
   replicaProgressText,
-} from '../../../operations/cluster/move-progress.ts';
+} from '../../../operations/cluster/move-progress-text.ts';
 import {
   isReplicaMissing,
   missingStates,

@@ -6,7 +6,7 @@ import { TextPane } from '../../lists/text-pane.ts';
 import { type Page, type Pane, pageOf, type ScreenAction, withSpareRows } from '../../page.ts';
 import { commandAction, runCommandForm } from '../../run-command-form.ts';
 import type { Screen, ScreenView } from '../../screen.ts';
-import { type Box, type Size, splitRows } from '../../terminal/box.ts';
+import { type Box, type Size, splitRows } from '../../terminal/areas-and-borders.ts';
 import { factLines, type LabelledValues } from '../../terminal/labelled-values.ts';
 import { span } from '../../terminal/styled-line.ts';
 import { nodeFacts, partitionFacts, partitionName } from './cluster-text.ts';
@@ -18,7 +18,7 @@ import {
   isStandalone,
   possibleLeaders,
 } from './partition-health.ts';
-import { leaderChanges, PartitionPane } from './partition-pane.ts';
+import { leaderChanges, PartitionPane } from './partition-list-pane.ts';
 
 export const clusterView: ScreenView = {
   name: 'cluster',

@@ -10,7 +10,7 @@ import { countColumn, type ListColumn, nameColumn, tableLines } from '../../list
 import { List } from '../../lists/list.ts';
 import type { ScreenAction } from '../../page.ts';
 import type { Screen } from '../../screen.ts';
-import { type Box, clamp, type Size } from '../../terminal/box.ts';
+import { type Box, clamp, type Size } from '../../terminal/areas-and-borders.ts';
 import {
   clickable,
   fitLine,
@@ -31,7 +31,7 @@ import {
   troubleOf,
 } from './partition-health.ts';
 import { moveLines } from './partition-moves.ts';
-import type { PartitionPane } from './partition-pane.ts';
+import type { PartitionPane } from './partition-list-pane.ts';
 
 /**
  * The signs of the cells, in the order of the legend. They also differ without colours, and in

@@ -1,6 +1,6 @@
 // The queues and topics of partitions, in words.
 import type { PartitionContents } from '../../../client/client.ts';
-import { hiddenText } from '../../../text/hidden-count-text.ts';
+import { hiddenText } from '../../../text/no-access-count-text.ts';
 import { commaCountText, thousandsText } from '../../../text/number-text.ts';
 import { errorText } from '../../broker-connection.ts';
 import type { PollCall, PollResult } from '../../data-poller.ts';

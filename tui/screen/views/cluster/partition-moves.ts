@@ -7,7 +7,7 @@ import {
   moveProgressText,
   movesOf,
   remainingText,
-} from '../../../operations/cluster/move-progress.ts';
+} from '../../../operations/cluster/move-progress-text.ts';
 import { type Line, paragraph, span, wrapFacts } from '../../terminal/styled-line.ts';
 
 /**

@@ -3,7 +3,7 @@ import {
   type ListedContext,
   listContexts,
   markOfContext,
-} from '../../../operations/saved-contexts.ts';
+} from '../../../operations/list-saved-contexts.ts';
 import { isLoggedOut } from '../../broker-connection.ts';
 import { nameColumn } from '../../lists/columns.ts';
 import { List } from '../../lists/list.ts';

@@ -10,7 +10,7 @@ import {
   type LoggedIn,
   type VerifiedBroker,
 } from '../../../commands/command-form-registry.ts';
-import { markOfContext } from '../../../operations/saved-contexts.ts';
+import { markOfContext } from '../../../operations/list-saved-contexts.ts';
 import { callAsOwner } from '../../broker-connection.ts';
 import { formField, openForm } from '../../dialogs/form.ts';
 import type { Screen } from '../../screen.ts';

@@ -7,14 +7,14 @@ import {
 } from '../../../commands/command-form-registry.ts';
 import { hasErrorCode } from '../../../operations/has-error-code.ts';
 import { omitUndefined } from '../../../operations/omit-undefined.ts';
-import { listContexts } from '../../../operations/saved-contexts.ts';
+import { listContexts } from '../../../operations/list-saved-contexts.ts';
 import type { CommandTarget } from '../../../text/suggested-commands.ts';
 import { errorText } from '../../broker-connection.ts';
 import { formField, openForm } from '../../dialogs/form.ts';
 import { choiceLines, type QuestionChoice } from '../../dialogs/question-dialog.ts';
 import { moveActions, type Page, type Pane, type ScreenAction } from '../../page.ts';
 import type { Screen } from '../../screen.ts';
-import { type Box, centered, clamp, type Size } from '../../terminal/box.ts';
+import { type Box, centered, clamp, type Size } from '../../terminal/areas-and-borders.ts';
 import { type Line, paragraph, span } from '../../terminal/styled-line.ts';
 import { runnerLogo } from '../home/overview-pane.ts';
 import { openLogin } from './log-in.ts';

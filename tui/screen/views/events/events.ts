@@ -5,7 +5,7 @@ import type { PollFetch } from '../../data-poller.ts';
 import { List } from '../../lists/list.ts';
 import { type Page, type Pane, placePanes } from '../../page.ts';
 import type { Screen, ScreenView } from '../../screen.ts';
-import { splitRows } from '../../terminal/box.ts';
+import { splitRows } from '../../terminal/areas-and-borders.ts';
 import { paragraph, span } from '../../terminal/styled-line.ts';
 import type { StyleToken } from '../../terminal/theme.ts';
 

@@ -2,16 +2,16 @@
 
 import { errorPhrase } from '../../../../proto/shared/diagnosis/format-text.ts';
 import { queueRowOf, type Reason } from '../../../../proto/shared/diagnosis/groups/verdict.ts';
-import { unsettledCount } from '../../../operations/group-description.ts';
+import { unsettledCount } from '../../../operations/unsettled-count.ts';
 import { commaCountText, shortNumberText, shortRateText } from '../../../text/number-text.ts';
 import { timingText } from '../../../text/schedule-text.ts';
 import { reasonStyle, severityStyles, statOrUnknown } from '../../diagnosis/verdict-style.ts';
-import { clamp } from '../../terminal/box.ts';
+import { clamp } from '../../terminal/areas-and-borders.ts';
 import { type Line, span, type TextSpan } from '../../terminal/styled-line.ts';
 import { textWidth, truncateName, truncateText } from '../../terminal/text-width.ts';
 import type { StyleToken } from '../../terminal/theme.ts';
 import type { ListedGroup } from '../queues/queues-and-subscriptions.ts';
-import { type Lane, troublesOf } from './map-lanes.ts';
+import { type Lane, troublesOf } from './choose-shown-resources.ts';
 import type { LaneClients, LaneWorkers } from './producers-and-consumers.ts';
 
 /** The path of messages between two items on the map. */

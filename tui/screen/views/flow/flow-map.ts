@@ -1,10 +1,10 @@
 // The map of the flow: senders, queues and topics, subscriptions and receivers, from left to right.
-import { unsettledCount } from '../../../operations/group-description.ts';
+import { unsettledCount } from '../../../operations/unsettled-count.ts';
 import { commaCountText, shortRateText, thousandsText } from '../../../text/number-text.ts';
 import { errorText } from '../../broker-connection.ts';
 import type { PollResult } from '../../data-poller.ts';
 import { reasonWithAdvice } from '../../diagnosis/advice-text.ts';
-import { readComparedReasons } from '../../diagnosis/message-comparison.ts';
+import { readComparedReasons } from '../../diagnosis/poll-message-comparison.ts';
 import { linesWithSign, reasonStyle, statOrUnknown } from '../../diagnosis/verdict-style.ts';
 import { openDeadLetters } from '../../messages/dead-letters.ts';
 import { publishAction } from '../../messages/topic-browser.ts';
@@ -16,7 +16,7 @@ import {
   withSpareRows,
 } from '../../page.ts';
 import type { Screen } from '../../screen.ts';
-import { type Box, clamp, type Size } from '../../terminal/box.ts';
+import { type Box, clamp, type Size } from '../../terminal/areas-and-borders.ts';
 import { type Line, paragraph, span } from '../../terminal/styled-line.ts';
 import { chartPane } from '../queues/chart-pane.ts';
 import { groupActions, nounOf } from '../queues/queues-and-subscriptions.ts';
@@ -32,7 +32,7 @@ import {
   type MapContent,
   troublesOf,
   urgencyOf,
-} from './map-lanes.ts';
+} from './choose-shown-resources.ts';
 import { headingRowsFor, laneRowsFor, mapRowsFor, widthsAt } from './map-layout.ts';
 import { type CursorStop, type DrawnLane, MapRenderer, type MapScene } from './map-renderer.ts';
 import { readLaneClients } from './producers-and-consumers.ts';

@@ -26,7 +26,7 @@ import {
   troublesByEdge,
   wireToken,
 } from './edges-and-labels.ts';
-import { everyTopic, type Lane } from './map-lanes.ts';
+import { everyTopic, type Lane } from './choose-shown-resources.ts';
 import { type ColumnRange, columnsOf } from './map-layout.ts';
 import type { LaneClients } from './producers-and-consumers.ts';
 

@@ -4,12 +4,12 @@ import { sumOf } from '../../../../proto/shared/sum.ts';
 import { topicOfMqttFilter } from '../../../../proto/shared/text/topics/mqtt-names.ts';
 import type { Reason, Schedule, Topic } from '../../../client/client.ts';
 import type { PollCall } from '../../data-poller.ts';
-import { readComparison } from '../../diagnosis/message-comparison.ts';
+import { readComparison } from '../../diagnosis/poll-message-comparison.ts';
 import { troublesIn } from '../../diagnosis/verdict-style.ts';
 import type { Screen } from '../../screen.ts';
 import { type ListedGroup, nounOf } from '../queues/queues-and-subscriptions.ts';
 import { nounLabels } from '../resource-page.ts';
-import type { Lane } from './map-lanes.ts';
+import type { Lane } from './choose-shown-resources.ts';
 
 /** The known senders, workers and MQTT subscribers of a lane's queue or topic. */
 export interface LaneClients {

@@ -15,7 +15,7 @@ import { incidentGroupsOf } from '../../../../proto/shared/diagnosis/incidents/c
 import type { AffectedGroup } from '../../../client/client.ts';
 import { incidentRepairs, readGroup } from '../../diagnosis/incident-actions.ts';
 import type { IncidentList } from '../../diagnosis/incident-list.ts';
-import type { IncidentRow } from '../../diagnosis/incident-rows.ts';
+import type { IncidentRow } from '../../diagnosis/stable-incident-rows.ts';
 import { type Pane, reactionMs, type ScreenAction } from '../../page.ts';
 import type { Screen } from '../../screen.ts';
 import { type ListedGroup, nounOf } from '../queues/queues-and-subscriptions.ts';

@@ -7,7 +7,7 @@
 // incidents come and go. A small terminal has no rows to reserve: its headline takes what it needs,
 // and the lists get the rest.
 import type { Stats } from '../../../client/client.ts';
-import { type Area, clamp, splitColumns, splitRows } from '../../terminal/box.ts';
+import { type Area, clamp, splitColumns, splitRows } from '../../terminal/areas-and-borders.ts';
 import { mapRowsFor } from '../flow/map-layout.ts';
 import { subscriptionsMax } from './topic-tree.ts';
 

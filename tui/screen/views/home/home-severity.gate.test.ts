@@ -2,7 +2,7 @@ import { mock } from 'node:test';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { LeaderSurvey } from '../../../../broker/router/lists/leader-survey.ts';
-import type { GroupHealth } from '../../../../proto/shared/diagnosis/groups/group-health.ts';
+import type { GroupHealth } from '../../../../proto/shared/diagnosis/groups/health-facts.ts';
 import type { Chasqui } from '../../../client/client.ts';
 import { calmQueue, queueCases } from '../../diagnosis/test/cause-cases.ts';
 import { type Line, lineText } from '../../terminal/styled-line.ts';

@@ -1,6 +1,6 @@
 // Home: the incidents on top, and below it the queues, the topics and a feed of both.
-import { groupNameOf } from '../../../operations/diagnosis/group-findings.ts';
-import { unsettledCount } from '../../../operations/group-description.ts';
+import { groupNameOf } from '../../../operations/diagnosis/add-findings-to-cause.ts';
+import { unsettledCount } from '../../../operations/unsettled-count.ts';
 import { actionsOnGroup, incidentRepairs } from '../../diagnosis/incident-actions.ts';
 import { detailRows } from '../../diagnosis/incident-details.ts';
 import { IncidentList } from '../../diagnosis/incident-list.ts';
@@ -18,7 +18,7 @@ import { heldLeasesOf } from '../../messages/held-leases.ts';
 import { publishAction } from '../../messages/topic-browser.ts';
 import type { Page, Pane, PlacedPane, ScreenAction } from '../../page.ts';
 import type { Screen, ScreenView } from '../../screen.ts';
-import type { Area } from '../../terminal/box.ts';
+import type { Area } from '../../terminal/areas-and-borders.ts';
 import { truncateName } from '../../terminal/text-width.ts';
 import { flowPane } from '../flow/flow-map.ts';
 import { chartPane } from '../queues/chart-pane.ts';
@@ -32,7 +32,7 @@ import {
 } from '../queues/queues-and-subscriptions.ts';
 import { createAction, fetchWindow, showResource } from '../resource-page.ts';
 import { topicActions } from '../topics/topics.ts';
-import { announceIncidents, bellAction } from './alerts.ts';
+import { announceIncidents, bellAction } from './bell-and-title-alerts.ts';
 import { HomeFocus } from './home-focus.ts';
 import { type Headline, homeAreas } from './home-layout.ts';
 import { type FeedSubject, LatestFeed } from './latest-feed.ts';

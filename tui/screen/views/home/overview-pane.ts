@@ -1,6 +1,6 @@
 // The panes about the broker as a whole: its totals and chart, the line of a calm broker, and the
 // welcome of an empty one.
-import type { GroupDescription } from '../../../operations/group-description.ts';
+import type { GroupDescription } from '../../../operations/unsettled-count.ts';
 import {
   bytesText,
   commaCountText,

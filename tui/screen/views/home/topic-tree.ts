@@ -1,6 +1,6 @@
 import type { Subscription, Topic } from '../../../client/client.ts';
 import type { ListedByNoun } from '../../../operations/fetch-resource-overview.ts';
-import { unsettledCount } from '../../../operations/group-description.ts';
+import { unsettledCount } from '../../../operations/unsettled-count.ts';
 import { commaCountText } from '../../../text/number-text.ts';
 import type { PollCall } from '../../data-poller.ts';
 import { statOrUnknown, worstFirst, worstStyle } from '../../diagnosis/verdict-style.ts';

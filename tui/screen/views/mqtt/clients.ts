@@ -10,7 +10,7 @@ import { relativeText, thousandsText } from '../../../text/number-text.ts';
 import type { PollCall } from '../../data-poller.ts';
 import { isPartOfCommand } from '../../dialogs/palette-commands.ts';
 import { countCell, type ListColumn } from '../../lists/columns.ts';
-import { detailsPage } from '../../lists/details-page.ts';
+import { detailsPage } from '../../lists/list-with-details-page.ts';
 import { List, type ListSpec } from '../../lists/list.ts';
 import { type Page, type Pane, type ScreenAction, withSpareRows } from '../../page.ts';
 import { type CommandUse, commandAction } from '../../run-command-form.ts';

@@ -11,7 +11,7 @@ import { shortNumberText, timeOfDayText } from '../../../text/number-text.ts';
 import type { PollCall } from '../../data-poller.ts';
 import type { Pane, ScreenAction } from '../../page.ts';
 import type { Screen } from '../../screen.ts';
-import type { Size } from '../../terminal/box.ts';
+import type { Size } from '../../terminal/areas-and-borders.ts';
 import { type Chart, chartLines, lowestCurveRows } from '../../terminal/charts.ts';
 import {
   justify,

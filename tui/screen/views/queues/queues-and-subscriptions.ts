@@ -6,7 +6,7 @@ import { failureCauses } from '../../../../proto/shared/diagnosis/comparison/mis
 import { formatRunTime } from '../../../../proto/shared/diagnosis/format-text.ts';
 import type { Chasqui, Consumer } from '../../../client/client.ts';
 import type { ListedByNoun } from '../../../operations/fetch-resource-overview.ts';
-import { unsettledCount } from '../../../operations/group-description.ts';
+import { unsettledCount } from '../../../operations/unsettled-count.ts';
 import { duplicatesSentence } from '../../../text/duplicates-text.ts';
 import {
   ackTimeText,
@@ -25,9 +25,9 @@ import {
   advisedRetry,
   optionsText,
 } from '../../diagnosis/advised-actions.ts';
-import { readComparedReasons } from '../../diagnosis/message-comparison.ts';
+import { readComparedReasons } from '../../diagnosis/poll-message-comparison.ts';
 import { incidentsAction, lastIncidentLines } from '../../diagnosis/past-incidents.ts';
-import { refusalLines } from '../../diagnosis/refused-clients.ts';
+import { refusalLines } from '../../diagnosis/refused-client-lines.ts';
 import {
   harmlessStyle,
   linesWithSign,
@@ -46,7 +46,7 @@ import {
   zeroSign,
 } from '../../lists/columns.ts';
 import { List } from '../../lists/list.ts';
-import { askToConsume } from '../../messages/consumer-page.ts';
+import { askToConsume } from '../../messages/live-consume-page.ts';
 import {
   GroupBrowser,
   receiveAction,

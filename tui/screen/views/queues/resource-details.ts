@@ -9,7 +9,7 @@ import type { ListedByNoun } from '../../../operations/fetch-resource-overview.t
 import { optionDetails, type ValuesByName } from '../../../text/option-text.ts';
 import { countToken } from '../../diagnosis/verdict-style.ts';
 import type { Screen } from '../../screen.ts';
-import { type Box, clamp, type Size } from '../../terminal/box.ts';
+import { type Box, clamp, type Size } from '../../terminal/areas-and-borders.ts';
 import { sparkLine } from '../../terminal/charts.ts';
 import { hangingIndent } from '../../terminal/labelled-values.ts';
 import { joinFacts, type Line, paragraph, span, wrapFacts } from '../../terminal/styled-line.ts';

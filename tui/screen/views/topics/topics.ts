@@ -1,8 +1,8 @@
 import { topicOptions } from '../../../../proto/options.ts';
 import { parseShare, topicOfMqttFilter } from '../../../../proto/shared/text/topics/mqtt-names.ts';
 import type { MqttClient, Topic } from '../../../client/client.ts';
-import { unsettledCount } from '../../../operations/group-description.ts';
-import { countsText, hiddenText } from '../../../text/hidden-count-text.ts';
+import { unsettledCount } from '../../../operations/unsettled-count.ts';
+import { countsText, hiddenText } from '../../../text/no-access-count-text.ts';
 import { bytesText, durationText, thousandsText } from '../../../text/number-text.ts';
 import type { PollCall } from '../../data-poller.ts';
 import { topicPathField } from '../../dialogs/topic-path-field.ts';

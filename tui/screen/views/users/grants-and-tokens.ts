@@ -5,7 +5,7 @@ import type {
   ServiceToken,
 } from '../../../../proto/http/grants-and-tokens.ts';
 import { timeLeftText } from '../../../text/number-text.ts';
-import { secretText } from '../../../text/token-text.ts';
+import { secretText } from '../../../text/token-secret-text.ts';
 import type { PollFetch, PollResult } from '../../data-poller.ts';
 import { showSecret } from '../../dialogs/show-secret.ts';
 import { type ListColumn, nameColumn } from '../../lists/columns.ts';

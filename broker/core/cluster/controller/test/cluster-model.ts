@@ -5,7 +5,7 @@ import {
   type PartitionRecord,
   type VersionedRecord,
 } from '../../replica/partition-record.ts';
-import { withReplicationFactor } from '../../replica/replication-factor.ts';
+import { withReplicationFactor } from '../../replica/raise-replication-factor.ts';
 import { Controller } from '../controller.ts';
 import {
   type ControllerDecision,

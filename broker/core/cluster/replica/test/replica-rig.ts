@@ -1,9 +1,9 @@
 import { emptyLog, PartitionLog, type StoredLog } from '../../../log/partition-log.ts';
-import type { RowBatch } from '../../../log/row-batch.ts';
+import type { RowBatch } from '../../../log/columnar-entry-batch.ts';
 import type { StateMachine } from '../../../log/state-machine.ts';
 import type { PartitionRecord } from '../partition-record.ts';
 import type { Hello, PeerMessage } from '../peer-message.ts';
-import type { EffectOf, ReplicaEffect, ReplicaInput } from '../replica-input.ts';
+import type { EffectOf, ReplicaEffect, ReplicaInput } from '../replica-inputs-and-effects.ts';
 import { ReplicaMachine } from '../replica-machine.ts';
 import { type ReplicaSettings, replicaSettings } from '../replica-settings.ts';
 

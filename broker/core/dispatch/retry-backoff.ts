@@ -1,0 +1,27 @@
+import type { IRetry } from '../../../proto/log/protobuf-types.ts';
+import { hashText } from '../../../proto/log/partition-hash.ts';
+import { backoffMs } from '../backoff.ts';
+import type { LeaseClaim } from './leases/lease-token.ts';
+
+/**
+ * The delay after a failed delivery in ms, or 0 if no retry delay is set. A message with its `own`
+ * retry delay ignores the delays of its group.
+ */
+export function retryBackoffMs(
+  shared: IRetry,
+  own: IRetry | null | undefined,
+  delivery: LeaseClaim,
+): number {
+  const { retryDelayMs, retryMaxDelayMs, retryJitter } = own?.retryDelayMs ? own : shared;
+  if (!retryDelayMs) {
+    return 0;
+  }
+  const { group, offset, attempt } = delivery;
+  const delayMs = backoffMs(retryDelayMs, attempt - 1, retryMaxDelayMs || retryDelayMs);
+  if (!retryJitter) {
+    return delayMs;
+  }
+  // A hash spreads retries as well as a random number does, and lets a delivery announce its delay.
+  const fraction = hashText(`${group}/${offset}/${attempt}`) / 2 ** 32;
+  return Math.ceil(delayMs * (1 - (fraction * retryJitter) / 100));
+}

@@ -1,0 +1,295 @@
+import type { GroupPaths } from '../../../proto/http/paths.ts';
+import type {
+  DeleteMatchesRequest,
+  MatchesPage,
+  MatchesQuery,
+  Postponement,
+  PostponeRequest,
+  RetryPostponedResult,
+} from '../../../proto/http/search-matches.ts';
+import { limits } from '../../../proto/limits.ts';
+import { ChasquiError } from '../chasqui-error.ts';
+import { printRejection } from '../safe-callbacks.ts';
+import { encodeJson } from '../send/encode-json.ts';
+import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
+import type { CallOptions, RestCall } from '../transport/rest-call.ts';
+import { sleep } from '../transport/timers.ts';
+import { callOptions, knownOptions, type MethodUsage } from '../unknown-option-checks.ts';
+import { explainOlderNode } from './older-node-errors.ts';
+
+/** The ids of some matches, and the number of messages that were examined to find them. */
+export interface IdPage {
+  readonly ids: readonly string[];
+  readonly looked: number;
+  readonly cursor?: string | undefined;
+}
+
+export type PageRequest = Pick<MatchesQuery, 'limit' | 'cursor'>;
+
+/**
+ * Yields the pages of a search, until it has examined `scannedMax` messages. With the number of
+ * messages at the start as that limit, it ends although others arrive.
+ */
+export async function* matchPages<Page extends IdPage>(
+  read: (request: PageRequest) => Promise<Page>,
+  scannedMax = Number.POSITIVE_INFINITY,
+): AsyncGenerator<Page, void, undefined> {
+  let cursor: string | undefined;
+  for (let left = scannedMax; left > 0; ) {
+    const page = await read({
+      limit: Math.min(limits.matchesMax, left),
+      ...(cursor !== undefined && { cursor }),
+    });
+    yield page;
+    left -= page.looked;
+    cursor = page.cursor;
+    if (cursor === undefined) {
+      return;
+    }
+  }
+}
+
+export interface CountOptions extends CallOptions {
+  /** The state of the messages. Default: ready. */
+  readonly state?: DeleteMatchesRequest['state'] | undefined;
+  /** Called after each page with the number of messages examined so far. */
+  readonly onLooked?: ((count: number) => void) | undefined;
+}
+
+/** The messages that a search has counted. */
+export interface Matches {
+  readonly search: string;
+  readonly state: DeleteMatchesRequest['state'];
+  readonly count: number;
+  /** The number of messages that were examined. */
+  readonly looked: number;
+  /** The ids of the matches, as the node has listed them. */
+  readonly pages: readonly MatchesPage[];
+}
+
+export interface DeleteMatchesOptions extends CallOptions {
+  /** Called after each page with the numbers of matches that were deleted and tried so far. */
+  readonly onProgress?:
+    | ((progress: { readonly deleted: number; readonly tried: number }) => void)
+    | undefined;
+}
+
+/**
+ * A postponed message is delivered when all given conditions are met: `whenIdle`, `maxLeased` and
+ * `rate`. Without any, the matches wait until the rule ends, and then return at once.
+ */
+export interface PostponeOptions extends CallOptions {
+  /** Further searches. The rule covers a message that matches any of its searches. */
+  readonly or?: readonly string[] | undefined;
+  /** Delivers a match only when no other message can be delivered. */
+  readonly whenIdle?: boolean | undefined;
+  /** The concurrency limit for matches. */
+  readonly maxLeased?: number | undefined;
+  /** The rate limit for matches, such as `5/s`. */
+  readonly rate?: string | undefined;
+  /** How long the rule covers further matches, in ms. Default: an hour. */
+  readonly forMs?: number | undefined;
+  /** Called while the waiting messages are tested. */
+  readonly onProgress?: ((progress: Postponement) => void) | undefined;
+}
+
+const countUsage: MethodUsage<CountOptions> = {
+  call: 'countMatches(search, …)',
+  takes: { state: true, onLooked: true, ...callOptions },
+  isHarmful: () => true,
+};
+const deleteUsage: MethodUsage<DeleteMatchesOptions> = {
+  call: 'deleteMatches(matches, …)',
+  takes: { onProgress: true, ...callOptions },
+  isHarmful: () => true,
+};
+const postponeUsage: MethodUsage<PostponeOptions> = {
+  call: 'postpone(search, …)',
+  takes: {
+    or: true,
+    whenIdle: true,
+    maxLeased: true,
+    rate: true,
+    forMs: true,
+    onProgress: true,
+    ...callOptions,
+  },
+  isHarmful: () => true,
+};
+
+/** The interval between two checks whether a new rule has caught up. */
+const pollMs = 100;
+
+/**
+ * REST calls that count, delete and postpone the matches of a search in queues or subscriptions.
+ */
+export class GroupMatches {
+  readonly #calls: AuthorizedCalls;
+  readonly #paths: GroupPaths;
+
+  constructor(calls: AuthorizedCalls, paths: GroupPaths) {
+    this.#calls = calls;
+    this.#paths = paths;
+  }
+
+  /** Returns one page of the ids of matches. */
+  page(group: string, query: MatchesQuery, options: CallOptions = {}): Promise<MatchesPage> {
+    return this.#ask(
+      {
+        ...options,
+        method: 'GET',
+        path: this.#paths.matches(group),
+        query,
+        repeatable: true,
+        isSlowRead: true,
+      },
+      query.state,
+    );
+  }
+
+  /** Counts the messages that match a search. See `GroupClient.countMatches`. */
+  async count(group: string, search: string, given: CountOptions = {}): Promise<Matches> {
+    const { state = 'ready', onLooked, ...options } = knownOptions(given, countUsage);
+    mustSearch(search);
+    const pages: MatchesPage[] = [];
+    let count = 0;
+    let looked = 0;
+    for await (const page of matchPages((request) =>
+      this.page(group, { ...request, state, search }, options),
+    )) {
+      if (page.ids.length > 0) {
+        pages.push(page);
+      }
+      count += page.ids.length;
+      looked += page.looked;
+      printRejection('onLooked', onLooked?.(looked));
+    }
+    return { search, state, count, looked, pages };
+  }
+
+  /** Deletes the messages that `count` has found. See `GroupClient.deleteMatches`. */
+  async delete(
+    group: string,
+    matches: Matches,
+    given: DeleteMatchesOptions = {},
+  ): Promise<{ deleted: number }> {
+    const { onProgress, signal, ...options } = knownOptions(given, deleteUsage);
+    if (!Array.isArray(matches?.pages)) {
+      throw new ChasquiError('invalid_request', {
+        detail: 'Write deleteMatches(await queue.countMatches(search)).',
+      });
+    }
+    const { search, state, pages } = matches;
+    const newestAt = pages.reduce(
+      (newest, page) => (page.newestAt > newest ? page.newestAt : newest),
+      '',
+    );
+    // The calls get no signal: a page that has started must finish to be counted.
+    const call = {
+      ...options,
+      method: 'POST',
+      path: this.#paths.deleteMatches(group),
+      repeatable: true,
+    } as const;
+    let deleted = 0;
+    let tried = 0;
+    for (const { ids } of pages) {
+      signal?.throwIfAborted();
+      const body = encodeJson({ search, state, ids, newestAt });
+      deleted += (await this.#ask<{ deleted: number }>({ ...call, body }, state)).deleted;
+      tried += ids.length;
+      printRejection('onProgress', onProgress?.({ deleted, tried }));
+    }
+    return { deleted };
+  }
+
+  /** Makes the matches of a search wait. See `GroupClient.postpone`. */
+  async postpone(
+    group: string,
+    search: string,
+    given: PostponeOptions = {},
+  ): Promise<Postponement> {
+    const { or, whenIdle, maxLeased, rate, forMs, onProgress, ...options } = knownOptions(
+      given,
+      postponeUsage,
+    );
+    mustSearch(search);
+    // An older node refuses the fields that it does not know, also if they ask for nothing.
+    const body = encodeJson({
+      search,
+      or: or?.length === 0 ? undefined : or,
+      whenIdle: whenIdle === false ? undefined : whenIdle,
+      maxLeased,
+      rate,
+      forMs,
+    } as PostponeRequest);
+    const path = this.#paths.postpone(group);
+    let state = await this.#ask<Postponement>({
+      ...options,
+      method: 'POST',
+      path,
+      body,
+      repeatable: true,
+    });
+    while (state.rule?.caughtUp === false) {
+      printRejection('onProgress', onProgress?.(state));
+      await sleep(pollMs, options.signal);
+      state = await this.postponement(group, options);
+    }
+    return state;
+  }
+
+  /** Returns the number of postponed messages, and the rule of `postpone`. */
+  postponement(group: string, options: CallOptions = {}): Promise<Postponement> {
+    return this.#ask({
+      ...options,
+      method: 'GET',
+      path: this.#paths.postponement(group),
+      repeatable: true,
+    });
+  }
+
+  /**
+   * Ends the rule, and makes all postponed messages ready. `onRetried` gets their number so far.
+   */
+  async retryPostponed(
+    group: string,
+    { signal, ...options }: CallOptions,
+    onRetried?: (count: number) => void,
+  ) {
+    const call = {
+      ...options,
+      method: 'POST',
+      path: this.#paths.retryPostponed(group),
+      repeatable: true,
+    } as const;
+    let retried = 0;
+    for (let more = true; more; ) {
+      signal?.throwIfAborted();
+      const response = await this.#ask<RetryPostponedResult>(call);
+      retried += response.retried;
+      more = response.more;
+      printRejection('onRetried', onRetried?.(retried));
+    }
+    return { retried };
+  }
+
+  /** Makes a call. A node of an older release lacks these routes, or the `state`. */
+  #ask<Body>(call: RestCall, state?: string): Promise<Body> {
+    return this.#calls.ask<Body>(call).catch((cause: unknown) => {
+      if (cause instanceof ChasquiError && cause.code === 'route_not_found') {
+        throw new ChasquiError('upgrade_needed', { cause });
+      }
+      return explainOlderNode(cause, state);
+    });
+  }
+}
+
+function mustSearch(search: unknown): void {
+  if (typeof search === 'string' && search.trim() !== '') {
+    return;
+  }
+  throw new ChasquiError('invalid_search', {
+    detail: 'The search is empty. Name what to look for.',
+  });
+}

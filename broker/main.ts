@@ -23,6 +23,7 @@ import { processCpuMs } from './runtime/queries/cpu-meter.ts';
 import { RecordsDistrusted } from './runtime/recovery/cluster-admission.ts';
 import { awaitedMembersText } from './runtime/recovery/wait-reason-text.ts';
 import { queueStats } from './runtime/stats/queue-stats.ts';
+import { isUnavailable } from './runtime/store/classify-store-errors.ts';
 import {
   prepareDataDirectory,
   removeNodeFiles,
@@ -31,7 +32,6 @@ import {
 import { outageText } from './runtime/store/disk-space-monitor.ts';
 import { type MaintenanceSettings, maintenanceDefaults } from './runtime/store/maintenance.ts';
 import type { StoreGuard } from './runtime/store/store-guard.ts';
-import { isUnavailable } from './runtime/store/classify-store-errors.ts';
 import { afterOn, machineClock, withinTime } from './runtime/time/clock.ts';
 import { CredentialExpiryMonitor } from './runtime/time/credential-expiry-monitor.ts';
 import { followMachineClock } from './runtime/time/follow-machine-clock.ts';

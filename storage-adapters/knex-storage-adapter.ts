@@ -12,8 +12,8 @@ import {
   checkRange,
   invalid,
 } from './partition-rules.ts';
-import type { WriteOperation } from './queries/store-writer.ts';
 import type { ReadKind, ReadOperation, ReadResult } from './queries/read-operation.ts';
+import type { WriteOperation } from './queries/store-writer.ts';
 import {
   type AppendBatch,
   type Checkpoint,

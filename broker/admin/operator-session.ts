@@ -1,9 +1,9 @@
 import { randomUUID } from 'node:crypto';
 import { parseZooKeeperUrl } from '../coordinator/zookeeper/parse-zookeeper-url.ts';
 import { ZooKeeperCoordinator } from '../coordinator/zookeeper/zookeeper-coordinator.ts';
+import { RecoveryRefusal } from '../core/cluster/recovery/combine-store-reports.ts';
 import type { RecoveryPlan } from '../core/cluster/recovery/plan-recovery.ts';
 import type { CoordinatorView } from '../core/cluster/recovery/store-admission.ts';
-import { RecoveryRefusal } from '../core/cluster/recovery/combine-store-reports.ts';
 import {
   applyRecoveryPlan,
   prepareRecovery,

@@ -1,9 +1,9 @@
 import type { ZooKeeperLocation } from '../coordinator/zookeeper/parse-zookeeper-url.ts';
+import { znodePaths } from '../coordinator/zookeeper/znode-paths.ts';
 import {
   ZooKeeperRefusal,
   ZooKeeperUnreachable,
 } from '../coordinator/zookeeper/znode-types-and-errors.ts';
-import { znodePaths } from '../coordinator/zookeeper/znode-paths.ts';
 import { ZooKeeperSession } from '../coordinator/zookeeper/zookeeper-session.ts';
 import { systemAfter, withinTime } from '../runtime/time/clock.ts';
 

@@ -28,6 +28,12 @@ import {
   assertUnchanged,
   type PasswordAttempt as PasswordCredentials,
 } from './accounts.ts';
+import {
+  type AuthEnvironment,
+  type AuthLog,
+  type CatalogWriter,
+  randomText,
+} from './auth-environment.ts';
 import type {
   AlteredUser,
   Auth,
@@ -37,13 +43,8 @@ import type {
   UserView,
   VerifyOptions,
 } from './auth-interface.ts';
-import {
-  type AuthEnvironment,
-  type AuthLog,
-  type CatalogWriter,
-  randomText,
-} from './auth-environment.ts';
 import { AuthenticatedUser } from './authenticated-user.ts';
+import { expiryRefusal } from './check-token-expiry.ts';
 import { DevicePasswordChecker } from './device-password-checker.ts';
 import { FeedTickets } from './feed-tickets.ts';
 import { Grants } from './grants.ts';
@@ -62,9 +63,8 @@ import { definitionsOwnedBy, type EndClient, freeUserName, removeUser } from './
 import { replaceSigningKey } from './replace-signing-key.ts';
 import { ServiceTokens, type ServiceTokenView } from './service-tokens.ts';
 import { Sessions } from './sessions.ts';
-import { expiryRefusal } from './check-token-expiry.ts';
-import { TokenOwnerLookup } from './token-owner-lookup.ts';
 import { TokenDependencyTracker } from './token-dependency-tracker.ts';
+import { TokenOwnerLookup } from './token-owner-lookup.ts';
 import { definitionsDependingOn, describeAffected } from './user-dependent-definitions.ts';
 
 /**

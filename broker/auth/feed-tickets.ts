@@ -5,8 +5,8 @@ import type { FeedOf } from '../router/feed/feed-types.ts';
 import { type AccessClaims, derivedKey, keyIdInUse, keyReplacedError } from './access-tokens.ts';
 import type { AuthEnvironment } from './auth-environment.ts';
 import type { Identity } from './authenticated-user.ts';
-import { isUnrecorded, passwordFingerprintOf } from './live-sessions.ts';
 import { mustNotBeExpired } from './check-token-expiry.ts';
+import { isUnrecorded, passwordFingerprintOf } from './live-sessions.ts';
 
 export interface FeedTicket {
   readonly ticket: string;

@@ -9,6 +9,7 @@ import { type AccessTokens, hashSecret, refreshKey } from './access-tokens.ts';
 import { assertUnchanged } from './accounts.ts';
 import { type AuthEnvironment, randomText } from './auth-environment.ts';
 import type { Identity } from './authenticated-user.ts';
+import { mustNotBeExpired } from './check-token-expiry.ts';
 import type { KeyedMutex } from './keyed-mutex.ts';
 import {
   isUnrecorded,
@@ -16,7 +17,6 @@ import {
   passwordFingerprintOf,
   unrecordedSessionId,
 } from './live-sessions.ts';
-import { mustNotBeExpired } from './check-token-expiry.ts';
 
 /**
  * Lifetime of a token whose session could not be recorded. It is short because other nodes never

@@ -6,12 +6,12 @@ import type {
   RecoveryRequest,
 } from '../core/cluster/recovery/store-admission.ts';
 import type { StoreReport } from '../core/cluster/recovery/store-report.ts';
+import type { StoreIdentity } from '../core/cluster/replica/check-store-identity.ts';
 import type { PartitionRecord, VersionedRecord } from '../core/cluster/replica/partition-record.ts';
 import type {
   Proposal,
   ProposalOutcome,
 } from '../core/cluster/replica/replica-inputs-and-effects.ts';
-import type { StoreIdentity } from '../core/cluster/replica/check-store-identity.ts';
 
 export type { ClusterRecord };
 

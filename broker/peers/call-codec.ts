@@ -1,6 +1,6 @@
-import { holdScopes } from '../../proto/nack-hold-types.ts';
 import { encodeEach, encodeWithSharedWriter } from '../../proto/log/encode-entries.ts';
 import { Entry, Message } from '../../proto/log/protobuf-types.ts';
+import { holdScopes } from '../../proto/nack-hold-types.ts';
 import type { NodeReport } from '../core/cluster/controller/controller-view.ts';
 import type { LeaseClaim } from '../core/dispatch/leases/lease-token.ts';
 import type {

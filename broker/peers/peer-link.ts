@@ -18,8 +18,8 @@ import {
   PeerRefusal,
   refusalIn,
 } from './peer-identity.ts';
-import { type BeginStream, ReplicationStream, type StreamEnd } from './replication-stream.ts';
 import { ReachabilityProbe } from './reachability-probe.ts';
+import { type BeginStream, ReplicationStream, type StreamEnd } from './replication-stream.ts';
 
 export interface PeerLinkOwner {
   receive(partition: number, message: PeerMessage): void;

@@ -1,8 +1,8 @@
 // The responses to calls between nodes, as bytes.
 
 import { isErrorCode } from '../../proto/error-catalogue.ts';
-import type { NotHeldReason } from '../../proto/nack-hold-types.ts';
 import { encodeWithSharedWriter } from '../../proto/log/encode-entries.ts';
+import type { NotHeldReason } from '../../proto/nack-hold-types.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type {
   PublishOutcome,

@@ -1,8 +1,8 @@
 import type { BrokerCauses, BrokerCausesQuery } from '../../proto/http/broker-causes.ts';
 import type { ClusterSettings, ClusterSettingsPatch } from '../../proto/http/cluster.ts';
 import type { ExplainQuery, RouteExplanation } from '../../proto/http/explain-route.ts';
-import type { CancelResult } from '../../proto/http/unique-jobs.ts';
 import type { CopyRequest } from '../../proto/http/messages.ts';
+import type { CancelResult } from '../../proto/http/unique-jobs.ts';
 import type { UpdatePreview } from '../../proto/http/update-preview.ts';
 import type { GroupOptions } from '../../proto/options.ts';
 import type { Actor } from '../core/catalog/access/authorize.ts';
@@ -25,10 +25,10 @@ import type {
   StatsView,
 } from './lists/list-types.ts';
 import type { DefinitionView, QueueView } from './lists/view-types.ts';
+import type { JobsByPrefix } from './messages/cancel-jobs-by-prefix.ts';
 import type { CopyResult } from './messages/copy-messages.ts';
 import type { Correction, CorrectionResult } from './messages/correct-message.ts';
 import type { FoundJob } from './messages/jobs-by-id.ts';
-import type { JobsByPrefix } from './messages/cancel-jobs-by-prefix.ts';
 import type {
   MessageStatus,
   MessageToSend,

@@ -1,8 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../proto/limits.ts';
-import { Entry } from '../../proto/log/protobuf-types.ts';
 import { partitionOfQueue } from '../../proto/log/partition-hash.ts';
+import { Entry } from '../../proto/log/protobuf-types.ts';
 import {
   type AppendBatch,
   type LogRow,

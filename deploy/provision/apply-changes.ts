@@ -5,7 +5,6 @@
 // together, and those that serve restart one at a time. The markers are on the servers, so the next
 // run finishes an interrupted one.
 import { safeLines } from '../../tui/text/safe-text.ts';
-import { chasquiArchive, ownVersion, zooKeeperArchive } from './find-install-archives.ts';
 import { lastBackupText } from './backups/last-backup-record.ts';
 import {
   type ClusterCredentials,
@@ -16,6 +15,7 @@ import {
 import { checkServersAndData } from './check-servers.ts';
 import { prepareCredentials } from './credentials.ts';
 import { ProvisionError } from './errors.ts';
+import { chasquiArchive, ownVersion, zooKeeperArchive } from './find-install-archives.ts';
 import {
   requireAllServers,
   requireNoRestore,

@@ -2,10 +2,10 @@
 import { chasquiArchive, zooKeeperArchive } from './find-install-archives.ts';
 import { isSingle, type ServerCluster, zooKeeperIdOf } from './inspect-cluster.ts';
 import type { Server } from './inspect-server.ts';
-import { installedDirectory, unpackRelease } from './stage-release.ts';
 import { base64, shellQuote } from './remote-shell.ts';
 import { mariadbDatabaseOf, type ServerFile, settingsPath } from './server-files.ts';
 import { differencesBetween, nodeSettingsOnly } from './settings-file.ts';
+import { installedDirectory, unpackRelease } from './stage-release.ts';
 import { printForServer } from './terminal.ts';
 
 /** The changes that one server needs. */

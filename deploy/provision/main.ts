@@ -7,8 +7,8 @@ import { backUp } from './backups/back-up.ts';
 import { restoreSet } from './backups/restore.ts';
 import { PreflightError, ProvisionError } from './errors.ts';
 import { openCluster } from './inspect-cluster.ts';
-import { reportInterruption } from './report-stopped-services.ts';
 import { provisionMachine } from './provision-prepared-machine.ts';
+import { reportInterruption } from './report-stopped-services.ts';
 import { closeConnections } from './ssh-connection-sharing.ts';
 import { finalize, rollBack, upgrade } from './upgrade.ts';
 

@@ -1,8 +1,8 @@
 // Stops and restarts services, and waits until the nodes are healthy.
 import { ProvisionError } from './errors.ts';
 import type { Server } from './inspect-server.ts';
-import { recordStarted, recordStopped } from './report-stopped-services.ts';
 import { RemoteCommandError } from './remote-shell.ts';
+import { recordStarted, recordStopped } from './report-stopped-services.ts';
 import { printForServer } from './terminal.ts';
 
 /** How long the replicas may take to catch up. */

@@ -1,8 +1,8 @@
 // The directories in /opt. A release appears under its name only when it is complete.
 
 import { bytesText } from '../../tui/text/number-text.ts';
-import { type Archive, ownArchive, ownVersion } from './find-install-archives.ts';
 import { ProvisionError } from './errors.ts';
+import { type Archive, ownArchive, ownVersion } from './find-install-archives.ts';
 import type { Release, Server } from './inspect-server.ts';
 import { printForServer } from './terminal.ts';
 

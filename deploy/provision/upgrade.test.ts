@@ -4,8 +4,8 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { chasquiArchive } from './find-install-archives.ts';
 import type { Server } from './inspect-server.ts';
-import { isOlder } from './stage-release.ts';
 import { differencesBetween, heldLevelIn, withSetting } from './settings-file.ts';
+import { isOlder } from './stage-release.ts';
 import { errorOf, names, withLaptop, withServerDown } from './test/fake-servers.ts';
 import { finalize, rollBack, upgrade } from './upgrade.ts';
 

@@ -5,10 +5,10 @@
 // release, with the unit, and its old settings. A rollback puts them back, and `finalize` deletes
 // them before it ends the hold. Each command continues where an interrupted run has stopped.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ownArchive, ownVersion } from './find-install-archives.ts';
 import { hasExpiredCertificate, servesClients } from './check-certificate-trust.ts';
 import { checkServersAndData } from './check-servers.ts';
 import { PreflightError, ProvisionError } from './errors.ts';
+import { ownArchive, ownVersion } from './find-install-archives.ts';
 import { requireInstalled, type ServerCluster } from './inspect-cluster.ts';
 import type { Server } from './inspect-server.ts';
 import {
@@ -17,7 +17,6 @@ import {
   putSettings,
   replaceSettings,
 } from './install-on-server.ts';
-import { recordStarted } from './report-stopped-services.ts';
 import {
   awaitListening,
   awaitReady,
@@ -26,17 +25,8 @@ import {
   restartChangedNodes,
   stop,
 } from './node-services.ts';
-import {
-  installedDirectory,
-  isOlder,
-  isSameRelease,
-  oldDirectory,
-  requireReleaseSpace,
-  stagedDirectory,
-  stageRelease,
-  unpackCommand,
-} from './stage-release.ts';
 import { base64 } from './remote-shell.ts';
+import { recordStarted } from './report-stopped-services.ts';
 import { heldLevelOf } from './server-files.ts';
 import {
   differencesBetween,
@@ -49,6 +39,16 @@ import {
   withHeldLevel,
   withSetting,
 } from './settings-file.ts';
+import {
+  installedDirectory,
+  isOlder,
+  isSameRelease,
+  oldDirectory,
+  requireReleaseSpace,
+  stagedDirectory,
+  stageRelease,
+  unpackCommand,
+} from './stage-release.ts';
 import { confirm, namesOf, printForServer } from './terminal.ts';
 
 /** The settings that say where a node and its data are. They may have changed since the upgrade. */

@@ -8,8 +8,8 @@ import { parseArgs } from 'node:util';
 import { isOnPath } from '../../tui/commands/up/cluster/install-debian-packages.ts';
 import { packClient } from './client-package.ts';
 import { packDebian } from './debian-package.ts';
-import { PlatformDirectoryBuilder, platforms } from './platform-directory-builder.ts';
 import { packDirectory, writeFile } from './packaging-steps.ts';
+import { PlatformDirectoryBuilder, platforms } from './platform-directory-builder.ts';
 
 interface Package {
   /** The file name. It has no version, so that the commands in the manual stay true. */

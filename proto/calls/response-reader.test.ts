@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { FrameError } from './websocket-framing.ts';
 import { CallResponseReader } from './response-reader.ts';
+import { FrameError } from './websocket-framing.ts';
 
 /** Passes `body` in parts of `partBytes`, through a buffer that is overwritten after each. */
 function read(body: Buffer, partBytes: number, isPacked = true): CallResponseReader {

@@ -1,6 +1,6 @@
 import { type Static, Type } from 'typebox';
-import { holdScopes, notHeldReasons } from '../nack-hold-types.ts';
 import { limits } from '../limits.ts';
+import { holdScopes, notHeldReasons } from '../nack-hold-types.ts';
 import { messageOptions, queueMessageOptions, topicMessageOptions } from '../options.ts';
 import {
   Counter,

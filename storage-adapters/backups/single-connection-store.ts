@@ -3,11 +3,11 @@ import type { Dialect } from '../dialects/dialect.ts';
 import type { DatabaseServer, ServerConnection } from '../dialects/server/database-server.ts';
 import { runTransaction } from '../dialects/server/run-transaction.ts';
 import { KnexStorageAdapter } from '../knex-storage-adapter.ts';
-import { StoreWriter } from '../queries/store-writer.ts';
 import { beginBoot } from '../queries/node-row.ts';
 import { readPartitions } from '../queries/partition-rows.ts';
 import type { Query } from '../queries/query.ts';
 import { performRead } from '../queries/read-operation.ts';
+import { StoreWriter } from '../queries/store-writer.ts';
 import type { StorageAdapter } from '../storage-adapter.ts';
 
 /**

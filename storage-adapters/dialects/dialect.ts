@@ -1,5 +1,5 @@
-import type { WriteOperation } from '../queries/store-writer.ts';
 import type { ReadOperation, ReadResult } from '../queries/read-operation.ts';
+import type { WriteOperation } from '../queries/store-writer.ts';
 import type { StorageAdapter, StorageIdentity, StorageStats } from '../storage-adapter.ts';
 
 /**

@@ -10,11 +10,11 @@ import { emptySlice, sampleBatch, unlimited } from '../conformance/sample-rows.t
 import { packBatches } from '../log-segment.ts';
 import { openStorage } from '../open-storage.ts';
 import type { AppendBatch, LogRow } from '../storage-adapter.ts';
-import { StoreWriter, type WriteOperation, type WriteResult } from './store-writer.ts';
 import { readIdentity } from './node-row.ts';
 import { readPartitions } from './partition-rows.ts';
 import type { Query, SqlRow, Statement, Step } from './query.ts';
 import { performRead, performReadAhead, type ReadOperation } from './read-operation.ts';
+import { StoreWriter, type WriteOperation, type WriteResult } from './store-writer.ts';
 
 const mebibyte = 1024 * 1024;
 

@@ -7,11 +7,11 @@ import {
 } from '../log-segment.ts';
 import { type RowSummary, retainedChecksum } from '../retained-checksum.ts';
 import type { LogRow, ReadLimit } from '../storage-adapter.ts';
+import { HeadsPrefetcher, visitSegments, type WantedEntries } from './batched-segment-reads.ts';
 import { runQueriesTogether } from './batched-selects.ts';
 import { loadCheckpoint, readBlocks } from './checkpoint-rows.ts';
 import { readPartitionOffsets, readState } from './partition-rows.ts';
 import { type Query, selectFirst } from './query.ts';
-import { HeadsPrefetcher, visitSegments, type WantedEntries } from './batched-segment-reads.ts';
 
 /** Maps each kind of store read to the function that generates its SQL statements. */
 const reads = {

@@ -36,6 +36,7 @@ import type {
   SnapshotManifest,
   StorageIdentity,
 } from '../storage-adapter.ts';
+import { HeadsPrefetcher, visitSegments } from './batched-segment-reads.ts';
 import {
   deleteIncomplete,
   deleteSuperseded,
@@ -47,7 +48,6 @@ import { guardBootSequence, type NodeIdentity } from './node-row.ts';
 import { readLogEnd, savePartition } from './partition-rows.ts';
 import { type Query, select, selectFirst } from './query.ts';
 import { selectSegment } from './read-operation.ts';
-import { HeadsPrefetcher, visitSegments } from './batched-segment-reads.ts';
 
 /** The most bytes that one transaction prunes. All other writes wait for it. */
 export const pruneBytesMax = 2 * 1024 * 1024;

@@ -7,7 +7,6 @@ import type { DatabaseServer, ServerConnection } from '../dialects/server/databa
 import { runTransaction } from '../dialects/server/run-transaction.ts';
 import { type DatabaseAddress, parseDatabaseAddress } from '../dialects/server/server-address.ts';
 import { packBatches } from '../log-segment.ts';
-import { StoreWriter, type WriteOperation } from '../queries/store-writer.ts';
 import { beginBoot } from '../queries/node-row.ts';
 import { readPartitions } from '../queries/partition-rows.ts';
 import {
@@ -18,6 +17,7 @@ import {
   selectFirst,
 } from '../queries/query.ts';
 import { performReadAhead, type ReadOperation } from '../queries/read-operation.ts';
+import { StoreWriter, type WriteOperation } from '../queries/store-writer.ts';
 import { registerBacklog } from './backlog-round-trips.ts';
 import type { TestServer } from './server-stores.ts';
 import { emptyDatabase, withStore } from './with-store.ts';

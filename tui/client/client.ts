@@ -44,11 +44,6 @@ export type {
   ServiceToken,
 } from '../../proto/http/grants-and-tokens.ts';
 export type { BrokerIncidentsQuery } from '../../proto/http/incidents.ts';
-export type {
-  CancelPrefixResult,
-  CancelResult,
-  PrefixCount,
-} from '../../proto/http/unique-jobs.ts';
 export type { MessageEnd } from '../../proto/http/message-results.ts';
 export type {
   BrowsedMessage,
@@ -114,6 +109,11 @@ export type {
   TopicOptionsPatch,
   TopicPage,
 } from '../../proto/http/topics.ts';
+export type {
+  CancelPrefixResult,
+  CancelResult,
+  PrefixCount,
+} from '../../proto/http/unique-jobs.ts';
 export type { UpdatePreview } from '../../proto/http/update-preview.ts';
 export type {
   AlteredUser,
@@ -151,19 +151,19 @@ export type { ReceiveLoop } from './receive/receive-loop.ts';
 export type { ReceivedMessage } from './receive/received-message.ts';
 export type { CreateOptions } from './resources/create-if-not-exists.ts';
 export type { BatchOptions, LoopOptions } from './resources/group-client.ts';
+export type { WhyOptions } from './resources/groups.ts';
+export type { AckOptions, EndedMessage } from './resources/job-results.ts';
+export type { SendOptions } from './resources/low-level-message-calls.ts';
 export type {
   CountOptions,
   DeleteMatchesOptions,
   Matches,
   PostponeOptions,
 } from './resources/message-search-actions.ts';
-export type { RetryOptions } from './resources/receive-settle-browse-calls.ts';
-export type { WhyOptions } from './resources/groups.ts';
-export type { AckOptions, EndedMessage } from './resources/job-results.ts';
-export type { SendOptions } from './resources/low-level-message-calls.ts';
 export type { NamedJob, NamedQueue } from './resources/named-job-types.ts';
 export type { QueueClient } from './resources/queue-client.ts';
 export type { CancelPrefixOptions, Job } from './resources/queues.ts';
+export type { RetryOptions } from './resources/receive-settle-browse-calls.ts';
 export type { RedriveOptions, RedriveStep } from './resources/redrive-at-rate.ts';
 export type { NewSchedule } from './resources/schedules.ts';
 export type { SubscriptionClient } from './resources/subscription-client.ts';

@@ -18,7 +18,7 @@ import { type CommandContext, defineCommand, type RequiredPermission } from './c
 import { usageError } from './command-error.ts';
 import { nameSearchOption, namesOptions } from './common-options.ts';
 import { confirmFlag, planOnce } from './confirm.ts';
-import { lossAnswer, lossQuestion, warnOfLoss } from './option-change-loss-warning.ts';
+import { flagsForUpdate, flagsOf, readFlags, typedValues } from './flags-from-option-tables.ts';
 import { warnRetainedPayloads } from './groups/deleted-payload-warning.ts';
 import {
   type Argument,
@@ -29,7 +29,7 @@ import {
   one,
   text as textOption,
 } from './option.ts';
-import { flagsForUpdate, flagsOf, readFlags, typedValues } from './flags-from-option-tables.ts';
+import { lossAnswer, lossQuestion, warnOfLoss } from './option-change-loss-warning.ts';
 import { withHiddenCount } from './print/forbidden-row-count.ts';
 import { type TableView, text } from './print/output-view.ts';
 import { withClusterStatus } from './print/placement-rows.ts';

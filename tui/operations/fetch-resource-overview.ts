@@ -24,9 +24,9 @@ import type {
   Traffic,
 } from '../client/client.ts';
 import type { HiddenCount } from '../text/no-access-count-text.ts';
-import { type GroupDescription, unsettledCount } from './unsettled-count.ts';
 import { hasErrorCode } from './has-error-code.ts';
 import { omitUndefined } from './omit-undefined.ts';
+import { type GroupDescription, unsettledCount } from './unsettled-count.ts';
 
 export interface ListedByNoun {
   readonly queue: Queue & { readonly why: Reason[] };

@@ -1,11 +1,11 @@
 import type { StorageIdentity } from '../../../storage-adapters/storage-adapter.ts';
 import { assert } from '../../core/assert.ts';
+import type { StoreIdentity } from '../../core/cluster/replica/check-store-identity.ts';
 import type {
   PartitionRecord,
   VersionedRecord,
 } from '../../core/cluster/replica/partition-record.ts';
 import type { Proposal } from '../../core/cluster/replica/replica-inputs-and-effects.ts';
-import type { StoreIdentity } from '../../core/cluster/replica/check-store-identity.ts';
 import type {
   ClusterRecord,
   Coordinator,

@@ -1,11 +1,11 @@
 import * as assert from 'uvu/assert';
 import type { CoordinatorView } from '../../core/cluster/recovery/store-admission.ts';
+import type { StoreIdentity } from '../../core/cluster/replica/check-store-identity.ts';
 import type {
   PartitionRecord,
   VersionedRecord,
 } from '../../core/cluster/replica/partition-record.ts';
 import type { ProposalOutcome } from '../../core/cluster/replica/replica-inputs-and-effects.ts';
-import type { StoreIdentity } from '../../core/cluster/replica/check-store-identity.ts';
 import type {
   ClusterRecord,
   Coordinator,

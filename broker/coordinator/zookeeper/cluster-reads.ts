@@ -1,9 +1,9 @@
 import { levelTooNewText, supportedFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { VersionedRecord } from '../../core/cluster/replica/partition-record.ts';
 import type { AbsentNodes, RegisteredNode, RegisteredNodes } from '../coordinator.ts';
-import { type Znode, ZooKeeperRefusal } from './znode-types-and-errors.ts';
 import { decodeLive, decodeNode, decodeRecord, type NodeContents } from './znode-contents.ts';
 import { isSegment, levelFence, type ZnodePaths } from './znode-paths.ts';
+import { type Znode, ZooKeeperRefusal } from './znode-types-and-errors.ts';
 import type { ZooKeeperSession } from './zookeeper-session.ts';
 
 /**

@@ -2,9 +2,9 @@ import type { Timeline } from '../../core/cluster/recovery/cluster-timeline.ts';
 import type { PartitionRecord } from '../../core/cluster/replica/partition-record.ts';
 import type { Proposal } from '../../core/cluster/replica/replica-inputs-and-effects.ts';
 import type { ClusterRecord, ControllerSeat } from '../coordinator.ts';
-import type { ZnodeChange } from './znode-types-and-errors.ts';
 import { encodeContents } from './znode-contents.ts';
 import type { ZnodePaths } from './znode-paths.ts';
+import type { ZnodeChange } from './znode-types-and-errors.ts';
 
 export const emptyData = Buffer.alloc(0);
 

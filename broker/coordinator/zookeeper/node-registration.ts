@@ -14,9 +14,9 @@ import {
   registeredNodes,
 } from './cluster-reads.ts';
 import { emptyData, seatRemoval, writeChange } from './cluster-transactions.ts';
-import { ZooKeeperRefusal } from './znode-types-and-errors.ts';
 import { decodeSeat, encodeContents, type NodeContents } from './znode-contents.ts';
 import type { ZnodePaths } from './znode-paths.ts';
+import { ZooKeeperRefusal } from './znode-types-and-errors.ts';
 import type { ZooKeeperSession } from './zookeeper-session.ts';
 
 export interface OwnRegistration {

@@ -11,7 +11,6 @@ import type { StoreReport } from '../../core/cluster/recovery/store-report.ts';
 import type { ProposalOutcome } from '../../core/cluster/replica/replica-inputs-and-effects.ts';
 import { emptyNodeContents, readNodes, readRecords, registeredNodes } from './cluster-reads.ts';
 import { emptyData, placementChange, writeChange } from './cluster-transactions.ts';
-import type { ZnodeChange } from './znode-types-and-errors.ts';
 import {
   decodeAnnouncement,
   decodeCluster,
@@ -20,6 +19,7 @@ import {
   encodeContents,
 } from './znode-contents.ts';
 import { isSegment, levelFence, type ZnodePaths } from './znode-paths.ts';
+import type { ZnodeChange } from './znode-types-and-errors.ts';
 import type { ZooKeeperSession } from './zookeeper-session.ts';
 
 /**

@@ -1,7 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { sampleCluster, sampleRecord } from '../test/contract-process.ts';
-import { ZooKeeperRefusal } from './znode-types-and-errors.ts';
 import {
   decodeCluster,
   decodeLive,
@@ -10,6 +9,7 @@ import {
   decodeSeat,
   encodeContents,
 } from './znode-contents.ts';
+import { ZooKeeperRefusal } from './znode-types-and-errors.ts';
 
 test('znode contents survive encoding and decoding', () => {
   const seat = { node: 'a', incarnation: 's-1-1', controllerEpoch: 7 };

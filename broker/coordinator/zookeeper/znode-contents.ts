@@ -10,8 +10,8 @@ import type {
   RecoveryRequest,
   WaitReason,
 } from '../../core/cluster/recovery/store-admission.ts';
-import type { InSyncMember, PartitionRecord } from '../../core/cluster/replica/partition-record.ts';
 import type { RegisteredStore } from '../../core/cluster/replica/check-store-identity.ts';
+import type { InSyncMember, PartitionRecord } from '../../core/cluster/replica/partition-record.ts';
 import type { ClusterRecord, ControllerSeat } from '../coordinator.ts';
 import { ZooKeeperRefusal } from './znode-types-and-errors.ts';
 

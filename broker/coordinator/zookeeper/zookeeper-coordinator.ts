@@ -1,15 +1,15 @@
 import { assert } from '../../core/assert.ts';
 import type { Timeline } from '../../core/cluster/recovery/cluster-timeline.ts';
+import type { StoreIdentity } from '../../core/cluster/replica/check-store-identity.ts';
 import type {
   PartitionRecord,
   VersionedRecord,
 } from '../../core/cluster/replica/partition-record.ts';
+import { withReplicationFactor } from '../../core/cluster/replica/raise-replication-factor.ts';
 import type {
   Proposal,
   ProposalOutcome,
 } from '../../core/cluster/replica/replica-inputs-and-effects.ts';
-import { withReplicationFactor } from '../../core/cluster/replica/raise-replication-factor.ts';
-import type { StoreIdentity } from '../../core/cluster/replica/check-store-identity.ts';
 import type {
   ClusterRecord,
   Coordinator,
@@ -42,9 +42,9 @@ import type { ZooKeeperLocation } from './parse-zookeeper-url.ts';
 import { RecordCache } from './record-cache.ts';
 import { RecoveryZnodes } from './recovery-znodes.ts';
 import { WatchedRead } from './watched-read.ts';
-import { deferInOrder, ZooKeeperRefusal, ZooKeeperUnreachable } from './znode-types-and-errors.ts';
 import { decodeCluster, decodeSeat, encodeContents } from './znode-contents.ts';
 import { isSegment, levelFence, type ZnodePaths, znodePaths } from './znode-paths.ts';
+import { deferInOrder, ZooKeeperRefusal, ZooKeeperUnreachable } from './znode-types-and-errors.ts';
 import { type SessionChange, ZooKeeperSession } from './zookeeper-session.ts';
 
 export interface ZooKeeperOptions extends ZooKeeperLocation {

@@ -1,5 +1,5 @@
-import type { IInboxDefined } from '../../../proto/log/protobuf-types.ts';
 import { partitionOfQueue } from '../../../proto/log/partition-hash.ts';
+import type { IInboxDefined } from '../../../proto/log/protobuf-types.ts';
 import type { DataPartitionState } from '../groups/data-partition-state.ts';
 import { type GroupDefinition, identityOf } from '../groups/group-definition.ts';
 import { hostingPartitionsOf } from '../routing/hosting-partitions.ts';

@@ -1,8 +1,8 @@
 // The input and the output of one step of a dispatcher. It reads its leader's state from a
 // `DispatchContext`, and returns the actions that `partition/dispatch-runner.ts` then performs.
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import type { AdmissionGate } from '../postpone/staged-delivery-gate.ts';
 import type { RuleMatchRequest } from '../postpone/rule-match-request.ts';
+import type { AdmissionGate } from '../postpone/staged-delivery-gate.ts';
 import type { ExpiryScan } from './expiry-scan.ts';
 import type { LeaseContext } from './leases/grant-lease.ts';
 import type { EndingMessage, LeaseGrant, WaitingConsumer } from './leases/lease.ts';

@@ -1,5 +1,5 @@
-import type { IRetry } from '../../../proto/log/protobuf-types.ts';
 import { hashText } from '../../../proto/log/partition-hash.ts';
+import type { IRetry } from '../../../proto/log/protobuf-types.ts';
 import { backoffMs } from '../backoff.ts';
 import type { LeaseClaim } from './leases/lease-token.ts';
 

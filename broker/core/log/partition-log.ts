@@ -2,9 +2,9 @@ import { encodeEntries } from '../../../proto/log/encode-entries.ts';
 import { Entry, type IEntry, ReplicaState } from '../../../proto/log/protobuf-types.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { assert, fail } from '../assert.ts';
+import { batchEndOf, type RowBatch } from './columnar-entry-batch.ts';
 import { EpochStarts, type LeaderEpochStart } from './epoch-starts.ts';
 import { HistoryTrimPoints } from './history-trim-points.ts';
-import { batchEndOf, type RowBatch } from './columnar-entry-batch.ts';
 import type { StateMachine } from './state-machine.ts';
 
 /** A leader's new entries, encoded. The runtime adds the checksums. */

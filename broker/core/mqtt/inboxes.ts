@@ -1,11 +1,11 @@
 import { limits } from '../../../proto/limits.ts';
+import { hashText } from '../../../proto/log/partition-hash.ts';
 import type {
   IEntry,
   IInboxDefined,
   IInboxState,
   IMessage,
 } from '../../../proto/log/protobuf-types.ts';
-import { hashText } from '../../../proto/log/partition-hash.ts';
 import { hashBytes } from '../log/hash-bytes.ts';
 import type { PrunableEntries } from '../log/prunable-entries.ts';
 import { FilterTrie } from '../routing/filter-trie.ts';

@@ -3,8 +3,8 @@
 import type { DefinitionChange } from '../catalog/partition-definition-updates.ts';
 import { encodeDefinition } from '../groups/group-definition.ts';
 import { encodeTopicDefinition } from '../topics/topic-stream.ts';
-import type { LeaderContext } from './leader-context.ts';
 import type { InputOf } from './input-and-effect-types.ts';
+import type { LeaderContext } from './leader-context.ts';
 import type { ScheduleRunner } from './schedule-runner.ts';
 
 /**

@@ -6,9 +6,9 @@ import type { ExpiryScan } from '../dispatch/expiry-scan.ts';
 import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import type { LeaseGrant, WaitingConsumer } from '../dispatch/leases/lease.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
+import type { InputOf } from './input-and-effect-types.ts';
 import type { LeaderContext } from './leader-context.ts';
 import { LeaderPart } from './leader-part.ts';
-import type { InputOf } from './input-and-effect-types.ts';
 
 /** Wakes the dispatcher of a group when a commit may have given it something to deliver. */
 export class DispatchRunner extends LeaderPart {

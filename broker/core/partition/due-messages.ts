@@ -9,8 +9,8 @@ import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { StateRow } from '../groups/message-state-table.ts';
 import { sortPositions } from '../packed/sorted-table.ts';
 import { isScheduled, postponedFrom } from '../postpone/postponed-state-lookups.ts';
-import { LeaderPart } from './leader-part.ts';
 import type { InputOf } from './input-and-effect-types.ts';
+import { LeaderPart } from './leader-part.ts';
 
 /**
  * The delay before trying again to make due messages ready while an uncommitted operation blocks

@@ -1,6 +1,6 @@
 import type { IEntry, IMessage } from '../../../proto/log/protobuf-types.ts';
-import { LeaderPart } from './leader-part.ts';
 import type { InputOf } from './input-and-effect-types.ts';
+import { LeaderPart } from './leader-part.ts';
 
 /** Reports committed messages to the live feeds that watch their queue, subscription or topic. */
 export class FeedNotifier extends LeaderPart {

@@ -1,9 +1,9 @@
 import type { IInboxChange, IMessage } from '../../../proto/log/protobuf-types.ts';
 import type { Inbox, ReceivedQos2 } from '../mqtt/inbox.ts';
 import { incomingOf } from '../mqtt/inboxes.ts';
+import type { ChangedInbox, InputOf, PublishOutcome } from './input-and-effect-types.ts';
 import type { LeaderContext } from './leader-context.ts';
 import { LeaderPart } from './leader-part.ts';
-import type { ChangedInbox, InputOf, PublishOutcome } from './input-and-effect-types.ts';
 
 /** The timeout of the long poll with which a node learns that MQTT sessions have new messages. */
 const pollMs = 5_000;

@@ -1,11 +1,11 @@
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
-import type { HoldResult, HoldScope } from '../../../proto/nack-hold-types.ts';
 import type {
   IEarlyTrim,
   IEntry,
   IMessage,
   IMovedLetter,
 } from '../../../proto/log/protobuf-types.ts';
+import type { HoldResult, HoldScope } from '../../../proto/nack-hold-types.ts';
 import type { DefinitionChanges } from '../catalog/partition-definition-updates.ts';
 import type { ReadRow } from '../dispatch/decode-picked-messages.ts';
 import type { LeaseGrant, LeaseHolder, WaitingConsumer } from '../dispatch/leases/lease.ts';

@@ -28,14 +28,14 @@ import { RateLimits } from '../dispatch/limits/rate-limits.ts';
 import type { DataPartitionState } from '../groups/data-partition-state.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
-import type { AdmissionGate } from '../postpone/staged-delivery-gate.ts';
 import type { RuleMatchRequest } from '../postpone/rule-match-request.ts';
+import type { AdmissionGate } from '../postpone/staged-delivery-gate.ts';
 import { CommitWaiters } from './commit-waiters.ts';
 import { EntryReadQueue } from './entry-read-queue.ts';
 import { GroupLocks } from './group-locks.ts';
+import type { PartitionEffect, ReadRequester, ReplyValue } from './input-and-effect-types.ts';
 import { FailureStreaks } from './leases/failure-streaks.ts';
 import { BacklogLimits } from './overflow/backlog-limits.ts';
-import type { PartitionEffect, ReadRequester, ReplyValue } from './input-and-effect-types.ts';
 import { DebounceDeadlines } from './publish/debounce-deadlines.ts';
 import {
   expiredEntry,

@@ -27,6 +27,12 @@ import { FeedNotifier } from './feed-notifier.ts';
 import type { LockQueueName } from './group-locks.ts';
 import { HoldHandler } from './holds/hold-handler.ts';
 import { InboxOperations } from './inbox-operations.ts';
+import type {
+  InputOf,
+  PartitionEffect,
+  PartitionInput,
+  PlannedLeaderChange,
+} from './input-and-effect-types.ts';
 import { LeaderContext, type PartitionLimits } from './leader-context.ts';
 import type { LeaderPart } from './leader-part.ts';
 import { LeaseAdoption } from './leases/lease-adoption.ts';
@@ -43,12 +49,6 @@ import { cancelUniqueJob, cancelUniqueJobs } from './operations/cancel-jobs.ts';
 import { GroupOperations } from './operations/group-operations.ts';
 import { SeekHandler } from './operations/seek-handler.ts';
 import { OverflowHandler } from './overflow/overflow-handler.ts';
-import type {
-  InputOf,
-  PartitionEffect,
-  PartitionInput,
-  PlannedLeaderChange,
-} from './input-and-effect-types.ts';
 import { PublishHandler } from './publish/publish-handler.ts';
 import { ReceiveHandler } from './receive-handler.ts';
 import { ScheduleRunner } from './schedule-runner.ts';

@@ -5,9 +5,9 @@ import { fixedReservation } from '../dispatch/receive-memory-allocator.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { Stager } from '../postpone/postponed-message-stager.ts';
 import { endEmptyReceive, runDispatcher } from './dispatch-runner.ts';
+import type { InputOf } from './input-and-effect-types.ts';
 import type { LeaderContext } from './leader-context.ts';
 import { LeaderPart } from './leader-part.ts';
-import type { InputOf } from './input-and-effect-types.ts';
 
 /**
  * The longest time for which a wait is extended while delivery reads past the matches of a rule of

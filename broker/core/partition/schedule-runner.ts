@@ -1,8 +1,8 @@
 import { messageOfRun } from '../schedules/schedule-record.ts';
+import type { InputOf } from './input-and-effect-types.ts';
 import type { LeaderContext } from './leader-context.ts';
 import { LeaderPart } from './leader-part.ts';
 import type { OverflowHandler } from './overflow/overflow-handler.ts';
-import type { InputOf } from './input-and-effect-types.ts';
 import type { PublishHandler } from './publish/publish-handler.ts';
 
 /**

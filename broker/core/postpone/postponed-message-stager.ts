@@ -4,12 +4,12 @@ import type { StateRow } from '../groups/message-state-table.ts';
 import type { DueMessages } from '../partition/due-messages.ts';
 import type { LeaderContext } from '../partition/leader-context.ts';
 import { LeaderPart } from '../partition/leader-part.ts';
-import { AdmissionGate, stagedAhead } from './staged-delivery-gate.ts';
 import { canAwaitSlot, halfwayToExpiry } from './due-times.ts';
 import { overdueMessages } from './overdue-messages.ts';
 import { followsTtl } from './postpone-rule.ts';
 import { postponedAt, ruleById, waitingUnder } from './postponed-state-lookups.ts';
 import type { RuleConditions } from './rule-conditions.ts';
+import { AdmissionGate, stagedAhead } from './staged-delivery-gate.ts';
 
 /** The staged messages of a group beyond which only those are added that a consumer waits for. */
 const stagedMax = 100_000;

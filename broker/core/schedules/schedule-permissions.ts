@@ -1,8 +1,8 @@
 import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { accessDeniedText } from '../../../proto/shared/text/access-denied-text.ts';
 import { type Actor, may } from '../catalog/access/authorize.ts';
-import { delegationOf, setterProblem } from '../catalog/access/run-as-permissions.ts';
 import { storedActor } from '../catalog/access/resource-access.ts';
+import { delegationOf, setterProblem } from '../catalog/access/run-as-permissions.ts';
 import type { CatalogState } from '../catalog/catalog-state.ts';
 import type { ScheduleRecord } from './schedule-record.ts';
 

@@ -37,8 +37,8 @@ import {
 } from './request-middleware.ts';
 import { chartRoutes } from './routes/charts.ts';
 import { clusterRoutes } from './routes/cluster.ts';
-import { definitionRoutes } from './routes/get-definition.ts';
 import { diagnosisRoutes } from './routes/diagnosis.ts';
+import { definitionRoutes } from './routes/get-definition.ts';
 import { grantAndTokenRoutes } from './routes/grants-and-tokens.ts';
 import { groupRoutes } from './routes/groups.ts';
 import { jobRoutes } from './routes/jobs.ts';

@@ -23,9 +23,9 @@ import {
 import { toReceiptRuns } from './bodies/packed-batch.ts';
 import { withInstants } from './bodies/timestamps.ts';
 import { RefusedCall } from './error-responses.ts';
-import { countIfStale, countUnlessHeartbeat } from './settle-call-rate-limit.ts';
 import type { RouteContext } from './request-middleware.ts';
 import { sendWhenAdmitted } from './send-admission.ts';
+import { countIfStale, countUnlessHeartbeat } from './settle-call-rate-limit.ts';
 import { tickToBuild } from './unsent-responses.ts';
 
 interface CallWithBody<Body> {

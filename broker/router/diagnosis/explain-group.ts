@@ -20,15 +20,15 @@ import {
 } from '../../core/diagnosis/failures/add-evidence-to-causes.ts';
 import { causeText } from '../../core/diagnosis/finding-text.ts';
 import {
-  rewordStoredCulprits,
-  rewordStoredFinding,
-} from '../../core/diagnosis/incidents/reword-stored-findings.ts';
-import { storedBaselineStats } from '../../core/diagnosis/incidents/stored-baseline-stats.ts';
-import {
   findingsIn,
   knowsLessOfCause,
   knowsLessOfWait,
 } from '../../core/diagnosis/incidents/merge-stored-findings.ts';
+import {
+  rewordStoredCulprits,
+  rewordStoredFinding,
+} from '../../core/diagnosis/incidents/reword-stored-findings.ts';
+import { storedBaselineStats } from '../../core/diagnosis/incidents/stored-baseline-stats.ts';
 import { isOpen, openIncident, type StoredIncident } from '../../core/groups/incident-records.ts';
 import type { GroupPart } from '../../runtime/queries/partition-query-types.ts';
 import { troubledGroupsQuery } from '../../runtime/queries/piggybacked-queries.ts';

@@ -21,8 +21,8 @@ import {
   publicCauseText,
   standsAlone,
 } from '../../core/diagnosis/incidents/incident-view.ts';
-import { openIncidentsIn } from '../../core/diagnosis/incidents/stored-baseline-stats.ts';
 import { type Findings, findingsIn } from '../../core/diagnosis/incidents/merge-stored-findings.ts';
+import { openIncidentsIn } from '../../core/diagnosis/incidents/stored-baseline-stats.ts';
 import { apparentStart, gapMsMax } from '../../core/diagnosis/incidents/symptom-starts.ts';
 import type { StoredIncident } from '../../core/groups/incident-records.ts';
 import type { ErrorCount } from '../../runtime/diagnosis/error-count-types.ts';

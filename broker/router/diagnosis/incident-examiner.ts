@@ -35,6 +35,7 @@ import type { FailureCause } from '../../../proto/shared/diagnosis/comparison/fa
 import { failuresQuietMs } from '../../../proto/shared/diagnosis/groups/failed-attempts.ts';
 import { changesIn } from '../../../proto/shared/diagnosis/groups/load-changes.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
+import { metricOf } from '../../core/diagnosis/incidents/incident-lifecycle.ts';
 import {
   cleanupChangesOf,
   fitToBudget,
@@ -45,7 +46,6 @@ import {
   type Inspection,
   InspectionSchedule,
 } from '../../core/diagnosis/incidents/inspection-schedule.ts';
-import { metricOf } from '../../core/diagnosis/incidents/incident-lifecycle.ts';
 import {
   encodeFindings,
   encodeStats,

@@ -40,8 +40,8 @@ import { subjectOfClients } from './client-causes.ts';
 import { explainFailures, mayCompare } from './explain-failures.ts';
 import { isReasonOf, type JudgedGroup } from './explain-group.ts';
 import { GroupAnnotations } from './finding-start-and-culprit.ts';
-import { errorsOfGroup, type GroupEffect } from './merge-error-counts.ts';
 import { retainedIncidents } from './list-incidents.ts';
+import { errorsOfGroup, type GroupEffect } from './merge-error-counts.ts';
 import { type NodeCause, nodeCauses } from './node-causes.ts';
 
 /**

@@ -3,12 +3,12 @@
 import { incidentsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { verdictOf } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
-import type { IncidentKey } from '../../core/diagnosis/incidents/inspection-schedule.ts';
 import {
   incidentOf,
   needsChanges,
   troubleAfter,
 } from '../../core/diagnosis/incidents/incident-lifecycle.ts';
+import type { IncidentKey } from '../../core/diagnosis/incidents/inspection-schedule.ts';
 import { openIncidentsIn } from '../../core/diagnosis/incidents/stored-baseline-stats.ts';
 import { healthReadsMax } from '../../runtime/diagnosis/oldest-message-cache.ts';
 import { TroubleTracker } from '../../runtime/diagnosis/trouble-tracker.ts';

@@ -21,6 +21,7 @@ import { isAddress, oneLevel, withPrivatePrefix } from '../../core/routing/topic
 import type { GroupPart, TopicPart } from '../../runtime/queries/partition-query-types.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import { LeaderSurvey } from '../lists/leader-survey.ts';
+import { explainClients, type MqttSources } from './explain-clients.ts';
 import {
   closeness,
   type DeliveryExplanation,
@@ -30,7 +31,6 @@ import {
   matches,
   privateTopic,
 } from './filter-match-explanations.ts';
-import { explainClients, type MqttSources } from './explain-clients.ts';
 
 type Refusal = RouteExplanation['refusal'];
 

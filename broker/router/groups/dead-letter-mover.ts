@@ -6,8 +6,8 @@
 // source, so the copies in the source's history are sent again. The target recognises those that it
 // has by their keys.
 import { jobOriginsFeatureLevel, termNonceFeatureLevel } from '../../../proto/log/feature-level.ts';
-import { Entry, type IMovedLetter } from '../../../proto/log/protobuf-types.ts';
 import { sqsIdOf, toMessageUuid } from '../../../proto/log/message-uuid.ts';
+import { Entry, type IMovedLetter } from '../../../proto/log/protobuf-types.ts';
 import { deadHeaderPrefix } from '../../../proto/options.ts';
 import { deadTargetOf } from '../../core/catalog/access/dead-letter-permissions.ts';
 import { jobOriginOf } from '../../core/dedup/keep-id-across-moves.ts';

@@ -8,8 +8,8 @@ import { webhookHeadersProblem } from '../../../proto/shared/text/webhook-header
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { isDeadToOutdated } from '../../core/catalog/access/dead-letter-permissions.ts';
-import { delegationOf, replacesToken } from '../../core/catalog/access/run-as-permissions.ts';
 import { authorized } from '../../core/catalog/access/resource-access.ts';
+import { delegationOf, replacesToken } from '../../core/catalog/access/run-as-permissions.ts';
 import { maySetWebhook, webhookStopReason } from '../../core/catalog/access/webhook-permissions.ts';
 import {
   type GroupRecord,

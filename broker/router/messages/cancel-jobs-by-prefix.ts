@@ -15,8 +15,8 @@ import type { PrefixedJob, PrefixedJobs } from '../../runtime/queries/prefixed-j
 import type { CatalogService } from '../catalog-service.ts';
 import { checkFields } from '../input-checks.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
-import { mayReadEnd } from './read-results.ts';
 import { ownJobsFrom } from './message-ownership.ts';
+import { mayReadEnd } from './read-results.ts';
 
 const examplesMax = 3;
 

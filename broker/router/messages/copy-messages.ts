@@ -5,9 +5,9 @@ import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { CopyRequest } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
 import { jobOriginsFeatureLevel } from '../../../proto/log/feature-level.ts';
-import { Entry, type IJobOrigin, type IMessage } from '../../../proto/log/protobuf-types.ts';
 import { toMessageUuid } from '../../../proto/log/message-uuid.ts';
 import { hashText } from '../../../proto/log/partition-hash.ts';
+import { Entry, type IJobOrigin, type IMessage } from '../../../proto/log/protobuf-types.ts';
 import { copyHeadersOf, copyIdOf } from '../../../proto/shared/moved-message-fields.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { type Actor, may } from '../../core/catalog/access/authorize.ts';
@@ -24,10 +24,10 @@ import { requireJournalCapacity } from '../../runtime/store/group-commit-journal
 import type { CatalogService } from '../catalog-service.ts';
 import { checkFields, invalidField } from '../input-checks.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
+import { isSameAccount } from './message-ownership.ts';
 import type { SendResult } from './message-types.ts';
 import { storedMessage } from './read-messages.ts';
 import { refusal, resultOf, toEntry } from './send-messages.ts';
-import { isSameAccount } from './message-ownership.ts';
 
 export type CopyResult = SendResult & { readonly withoutId?: true };
 

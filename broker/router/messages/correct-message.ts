@@ -10,9 +10,9 @@ import { formatMessageId, parseMessageId } from '../../core/routing/message-id.t
 import { requireJournalCapacity } from '../../runtime/store/group-commit-journal.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
+import { isSameAccount } from './message-ownership.ts';
 import type { MessageToSend } from './message-types.ts';
 import { producerOf, toEntry } from './send-messages.ts';
-import { isSameAccount } from './message-ownership.ts';
 
 export interface Correction {
   /** The id of the original. */

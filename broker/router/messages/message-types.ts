@@ -1,6 +1,6 @@
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
-import type { HoldScope } from '../../../proto/nack-hold-types.ts';
 import type { AckWithResult } from '../../../proto/http/messages.ts';
+import type { HoldScope } from '../../../proto/nack-hold-types.ts';
 import type { DeliveryOptions } from '../../../proto/options.ts';
 import type { RefusedOutcome, SettleOutcome } from '../../core/partition/input-and-effect-types.ts';
 import type {

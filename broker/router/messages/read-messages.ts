@@ -1,7 +1,7 @@
 import { BrowseQuery } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
-import { Entry, type IEntry, type IMessage } from '../../../proto/log/protobuf-types.ts';
 import { fromMessageUuid, toMessageUuid } from '../../../proto/log/message-uuid.ts';
+import { Entry, type IEntry, type IMessage } from '../../../proto/log/protobuf-types.ts';
 import { deadHeaderPrefix, decodeOptions, deliveryOptions } from '../../../proto/options.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { AccessAction, Actor } from '../../core/catalog/access/authorize.ts';
@@ -27,13 +27,13 @@ import { formatCursor, parseCursor } from '../lists/cursor.ts';
 import type { SearchedPage } from '../lists/list-types.ts';
 import type { PartitionPort } from '../partition-ports.ts';
 import type { ReadTopic, TopicMessage } from '../topics/topic-types.ts';
+import { isSentBy } from './message-ownership.ts';
 import type {
   BrowsedMessage,
   BrowseMessages,
   MessageStatus,
   StoredMessage,
 } from './message-types.ts';
-import { isSentBy } from './message-ownership.ts';
 
 export function storedMessage(partition: number, offset: number, entry: IEntry): StoredMessage {
   const message = entry.message!;

@@ -1,9 +1,9 @@
 import { crc32 } from 'node:zlib';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { resultsFeatureLevel } from '../../../proto/log/feature-level.ts';
-import type { IMessage, IRetry } from '../../../proto/log/protobuf-types.ts';
 import { toMessageUuid } from '../../../proto/log/message-uuid.ts';
 import { hashText, partitionOfTopicMessage } from '../../../proto/log/partition-hash.ts';
+import type { IMessage, IRetry } from '../../../proto/log/protobuf-types.ts';
 import { deliveryOptionsOf } from '../../../proto/options.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
@@ -19,8 +19,8 @@ import { isAddress, topicRefusal, withPrivatePrefix } from '../../core/routing/t
 import { requireJournalCapacity } from '../../runtime/store/group-commit-journal.ts';
 import { type CatalogService, isUnknownName } from '../catalog-service.ts';
 import type { PartitionPort } from '../partition-ports.ts';
-import type { MessageToSend, SendIdentity, SendRefusal, SendResult } from './message-types.ts';
 import { limitReplacing } from './message-ownership.ts';
+import type { MessageToSend, SendIdentity, SendRefusal, SendResult } from './message-types.ts';
 
 /**
  * The messages of a request that go to one partition. `indexes` are their positions in the request.

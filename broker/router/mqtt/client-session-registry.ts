@@ -14,10 +14,10 @@ import { withinTime } from '../../runtime/time/clock.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import { ignoreRefusal, retryWhileTemporary } from '../topics/retry-temporary-errors.ts';
 import { ClientSession, type OnEnded, type SessionHost } from './client-session.ts';
-import { SessionCatalogWriter } from './session-catalog-writer.ts';
 import { DeviceProblemTracker } from './device-problem-tracker.ts';
 import type { MqttMessage, MqttTopicService } from './mqtt-topic-service.ts';
 import { PartitionInboxClient } from './partition-inbox-client.ts';
+import { SessionCatalogWriter } from './session-catalog-writer.ts';
 import { SessionRouteUpdater } from './session-route-updater.ts';
 import { nodeGoneMs, SessionSweeper } from './session-sweeper.ts';
 import {

@@ -11,8 +11,8 @@ import {
 } from '../../core/mqtt/mqtt-session-record.ts';
 import { type After, withinTime } from '../../runtime/time/clock.ts';
 import { ignoreRefusal, retryWhileTemporary } from '../topics/retry-temporary-errors.ts';
-import { type SessionCatalogWriter, sessionLimitError } from './session-catalog-writer.ts';
 import type { PartitionInboxClient } from './partition-inbox-client.ts';
+import { type SessionCatalogWriter, sessionLimitError } from './session-catalog-writer.ts';
 import { SessionInbox } from './session-inbox.ts';
 
 export type { SessionFilter };

@@ -1,8 +1,8 @@
 import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { storedActor } from '../../core/catalog/access/resource-access.ts';
 import { filterOf, type MqttSessionRecord } from '../../core/mqtt/mqtt-session-record.ts';
-import type { SessionCatalogWriter } from './session-catalog-writer.ts';
 import type { MqttTopicService } from './mqtt-topic-service.ts';
+import type { SessionCatalogWriter } from './session-catalog-writer.ts';
 
 /** The filters that one tick compares, so that many sessions do not stall the node. */
 const filtersPerTick = 2_000;

@@ -3,8 +3,8 @@ import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { requireMayUseName } from '../../core/catalog/access/creation-rules.ts';
-import { delegationOf, replacesToken } from '../../core/catalog/access/run-as-permissions.ts';
 import { requireMayCreate } from '../../core/catalog/access/resource-access.ts';
+import { delegationOf, replacesToken } from '../../core/catalog/access/run-as-permissions.ts';
 import type { QueueRecord } from '../../core/catalog/catalog-record.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import {

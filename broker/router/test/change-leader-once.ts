@@ -1,5 +1,5 @@
-import { leasesOf } from '../groups/in-broker-consumer.ts';
 import type { GroupCalls } from '../groups/group-types.ts';
+import { leasesOf } from '../groups/in-broker-consumer.ts';
 import type { SettleResult } from '../messages/message-types.ts';
 import { refusal } from '../messages/send-messages.ts';
 

@@ -1,6 +1,6 @@
 import { levelNeededBy, mqttFeatureLevel } from '../../../proto/log/feature-level.ts';
-import { Entry, type IEntry } from '../../../proto/log/protobuf-types.ts';
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
+import { Entry, type IEntry } from '../../../proto/log/protobuf-types.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { CoalescedTask } from '../coalesced-task.ts';
 import type { Membership } from '../membership/membership.ts';

@@ -6,10 +6,10 @@ import { chartsOf } from '../charts/read-charts.ts';
 import { healthReport } from '../lists/partition-counts.ts';
 import type { GroupPart, QueryOf } from '../queries/partition-query-types.ts';
 import type { QuerySource } from '../queries/query-source.ts';
+import { isPlainlyHealthy, loadHealth } from './collect-group-symptoms.ts';
 import { countErrors } from './count-partition-errors.ts';
 import type { ErrorCount, ErrorCounts } from './error-count-types.ts';
 import { recentErrors } from './failure-symptoms.ts';
-import { isPlainlyHealthy, loadHealth } from './collect-group-symptoms.ts';
 import { TroubleTracker } from './trouble-tracker.ts';
 
 /** Whether a group needs a verdict. A webhook can have trouble without any message. */

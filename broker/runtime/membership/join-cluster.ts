@@ -11,9 +11,9 @@ import type {
 } from '../../coordinator/coordinator.ts';
 import type { ControllerSettings } from '../../core/cluster/controller/controller-view.ts';
 import type { Timeline } from '../../core/cluster/recovery/cluster-timeline.ts';
+import type { StoreIdentity } from '../../core/cluster/replica/check-store-identity.ts';
 import type { PartitionRecord } from '../../core/cluster/replica/partition-record.ts';
 import type { ReplicaSettings } from '../../core/cluster/replica/replica-settings.ts';
-import type { StoreIdentity } from '../../core/cluster/replica/check-store-identity.ts';
 import type { EventLog } from '../events/event-log.ts';
 import {
   type AdmissionSettings,

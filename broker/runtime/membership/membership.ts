@@ -54,11 +54,11 @@ import { fenceOlderNodes, offeredLevels } from './offered-feature-levels.ts';
 import { PeerCalls } from './peer-call-client.ts';
 import { PeerInfoCache } from './peer-info-cache.ts';
 import type { PeerCall, PeerResponse } from './peer-network-types.ts';
+import { prepareStandaloneStore } from './prepare-standalone-store.ts';
 import { ReplicaOpener } from './replica-opener.ts';
 import { ReplicationFactor } from './replication-factor.ts';
 import { RetiredReplicas } from './retired-replicas.ts';
 import { SlowNodeMonitor } from './slow-node-monitor.ts';
-import { prepareStandaloneStore } from './prepare-standalone-store.ts';
 
 export interface MembershipOptions extends BaseNodeOptions {
   readonly hosted: HostedPartitions;

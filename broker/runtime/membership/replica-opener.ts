@@ -3,8 +3,8 @@ import { namesNode, type VersionedRecord } from '../../core/cluster/replica/part
 import type { ReplicaIdentity } from '../../core/cluster/replica/replica-machine.ts';
 import type { EventLog } from '../events/event-log.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
-import type { MemberStore } from '../recovery/store-with-member-metadata.ts';
 import { replaceDoubtfulReplica } from '../recovery/replace-doubtful-replica.ts';
+import type { MemberStore } from '../recovery/store-with-member-metadata.ts';
 import { isOnServer } from '../store/disk-space-monitor.ts';
 import { type After, withinTime } from '../time/clock.ts';
 import type { BaseNodeOptions } from './join-cluster.ts';

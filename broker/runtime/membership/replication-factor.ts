@@ -1,10 +1,10 @@
 import type { Coordinator } from '../../coordinator/coordinator.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { ProposalOutcome } from '../../core/cluster/replica/replica-inputs-and-effects.ts';
 import {
   type ReplicationSettings,
   withReplicationFactor,
 } from '../../core/cluster/replica/raise-replication-factor.ts';
+import type { ProposalOutcome } from '../../core/cluster/replica/replica-inputs-and-effects.ts';
 
 /**
  * The cluster's replication factor as this node knows it, and the way to raise it

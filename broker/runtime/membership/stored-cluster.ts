@@ -1,5 +1,5 @@
-import { Entry } from '../../../proto/log/protobuf-types.ts';
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
+import { Entry } from '../../../proto/log/protobuf-types.ts';
 import type { StorageAdapter, StorageIdentity } from '../../../storage-adapters/storage-adapter.ts';
 import type { ClusterRecord as SharedCluster } from '../../coordinator/coordinator.ts';
 import type { ClusterIdentity } from '../../core/catalog/catalog-contents.ts';

@@ -1,6 +1,6 @@
 import { limits } from '../../../proto/limits.ts';
-import { Entry, type IEntry } from '../../../proto/log/protobuf-types.ts';
 import { digestOfNumbered, digestOfTime } from '../../../proto/log/message-digest.ts';
+import { Entry, type IEntry } from '../../../proto/log/protobuf-types.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { jobOwnerOf } from '../../core/dedup/unique-job-ids.ts';
 import { historyStartOf } from '../../core/log/history-start.ts';

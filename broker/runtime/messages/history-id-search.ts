@@ -4,13 +4,13 @@
 // never change, so a later walk skips each block that lacks the hash of its id. A new leader, and a
 // history beyond the memory's limit, only make a walk slower.
 import { limits } from '../../../proto/limits.ts';
-import { Entry } from '../../../proto/log/protobuf-types.ts';
 import { hashText } from '../../../proto/log/partition-hash.ts';
+import { Entry } from '../../../proto/log/protobuf-types.ts';
 import { historyStartOf } from '../../core/log/history-start.ts';
 import { groupIn, type QuerySource } from '../queries/query-source.ts';
 import { readLast } from '../topics/topic-pages.ts';
-import type { SearchRange } from './scan-offset-index.ts';
 import { type LastCandidates, lastCandidates } from './scan-group-history.ts';
+import type { SearchRange } from './scan-offset-index.ts';
 
 /** The log entries in one block. */
 const blockEntries = 2_048;

@@ -3,7 +3,6 @@ import {
   type StorageAdapter,
   StorageError,
 } from '../../../storage-adapters/storage-adapter.ts';
-import type { LogWrite, PartitionLog } from '../../core/log/partition-log.ts';
 import {
   batchBytesOf,
   batchEndOf,
@@ -12,6 +11,7 @@ import {
   rowsFrom,
   toBatches,
 } from '../../core/log/columnar-entry-batch.ts';
+import type { LogWrite, PartitionLog } from '../../core/log/partition-log.ts';
 import type { Journal, JournalOwner } from '../store/group-commit-journal.ts';
 import type { RowCache } from '../store/row-cache.ts';
 import type { FollowerReadThrottle } from './follower-read-throttle.ts';

@@ -19,13 +19,13 @@ import {
 import type { ReadRow } from '../../core/dispatch/decode-picked-messages.ts';
 import { RateMeter } from '../../core/dispatch/rate-meter.ts';
 import type { DataPartitionState } from '../../core/groups/data-partition-state.ts';
+import type { RowBatch } from '../../core/log/columnar-entry-batch.ts';
 import {
   type AppendedEntries,
   emptyLog,
   type PartitionLog,
   type StoredLog,
 } from '../../core/log/partition-log.ts';
-import type { RowBatch } from '../../core/log/columnar-entry-batch.ts';
 import type { StateMachine } from '../../core/log/state-machine.ts';
 import type {
   PartitionEffect,
@@ -33,8 +33,8 @@ import type {
   ReplyValue,
 } from '../../core/partition/input-and-effect-types.ts';
 import type { PartitionLeader } from '../../core/partition/partition-leader.ts';
-import { outageText } from '../store/disk-space-monitor.ts';
 import { ReplicaTrouble } from '../store/classify-store-errors.ts';
+import { outageText } from '../store/disk-space-monitor.ts';
 import { DeferredPubacks } from './deferred-pubacks.ts';
 import { type ReadEffect, readCached, readStored } from './leader-log-reads.ts';
 import { LogStore } from './log-store.ts';

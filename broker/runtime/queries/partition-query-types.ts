@@ -10,8 +10,8 @@ import type { EffectStart } from '../../core/diagnosis/incidents/symptom-starts.
 import type { PartitionWork } from '../../core/diagnosis/trends/detect-changes.ts';
 import type { WaitQuestion, WaitSample } from '../../core/diagnosis/waits/wait-sample.ts';
 import type { ReadRow } from '../../core/dispatch/decode-picked-messages.ts';
-import type { StoredIncident } from '../../core/groups/incident-records.ts';
 import type { RetentionOptions } from '../../core/groups/detect-tighter-retention.ts';
+import type { StoredIncident } from '../../core/groups/incident-records.ts';
 import type { HistoryLimits } from '../../core/log/retention-sampler.ts';
 import type { InboxCounts } from '../../core/mqtt/inbox.ts';
 import type {

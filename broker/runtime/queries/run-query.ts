@@ -14,15 +14,15 @@ import {
 import { handleRankingQuery, measureQueue } from '../lists/rank-queues.ts';
 import { awaitMessageEnds } from '../messages/await-message-ends.ts';
 import { browseGroup } from '../messages/browse-group.ts';
-import { countGroupDeletions, countTopicDeletions } from '../messages/preview-option-deletions.ts';
 import { findJob } from '../messages/find-job.ts';
 import { findJobsByPrefix } from '../messages/find-jobs-by-prefix.ts';
+import { matchesAmong, matchesPage } from '../messages/find-matching-offsets.ts';
 import { finishedMessages, historyStart } from '../messages/finished-messages.ts';
 import { readLatest } from '../messages/latest-messages.ts';
 import { locateMessage, messageStatus } from '../messages/message-status.ts';
-import { endOfOlderJobs } from '../messages/unique-job-cutoff-offset.ts';
-import { matchesAmong, matchesPage } from '../messages/find-matching-offsets.ts';
+import { countGroupDeletions, countTopicDeletions } from '../messages/preview-option-deletions.ts';
 import { readUnfinished } from '../messages/read-unfinished-by-offset.ts';
+import { endOfOlderJobs } from '../messages/unique-job-cutoff-offset.ts';
 import { inboxCounts, readInboxes } from '../mqtt/read-inboxes.ts';
 import { readRetained } from '../mqtt/retained-pages.ts';
 import { storedBytes } from '../quotas/stored-bytes.ts';

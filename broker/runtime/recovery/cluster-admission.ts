@@ -31,20 +31,20 @@ import {
   type WaitReason,
 } from '../../core/cluster/recovery/store-admission.ts';
 import type { StoreReport } from '../../core/cluster/recovery/store-report.ts';
+import { reasonForNewStorageId } from '../../core/cluster/replica/check-store-identity.ts';
 import type { VersionedRecord } from '../../core/cluster/replica/partition-record.ts';
 import {
   newestSettings,
   type ReplicationSettings,
 } from '../../core/cluster/replica/raise-replication-factor.ts';
-import { reasonForNewStorageId } from '../../core/cluster/replica/check-store-identity.ts';
 import { CoalescedTask } from '../coalesced-task.ts';
 import type { EventLog } from '../events/event-log.ts';
 import type { PeerNetwork } from '../membership/peer-network-types.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 import { ignoreFullDisk } from '../store/group-commit-journal.ts';
 import { type After, sleepOn, withinTime } from '../time/clock.ts';
-import type { MemberStore } from './store-with-member-metadata.ts';
 import { reportReplica } from './report-replica.ts';
+import type { MemberStore } from './store-with-member-metadata.ts';
 import {
   catalogText,
   fullText,

@@ -1,5 +1,10 @@
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
 import type { RecoveryCalls } from '../../coordinator/coordinator.ts';
+import {
+  nodesIn,
+  type OperatorFacts,
+  RecoveryRefusal,
+} from '../../core/cluster/recovery/combine-store-reports.ts';
 import { isRestored, newestRecords } from '../../core/cluster/recovery/member-metadata.ts';
 import {
   lostPartitions,
@@ -13,11 +18,6 @@ import {
   type RecoveryRequest,
 } from '../../core/cluster/recovery/store-admission.ts';
 import type { StoreReport } from '../../core/cluster/recovery/store-report.ts';
-import {
-  nodesIn,
-  type OperatorFacts,
-  RecoveryRefusal,
-} from '../../core/cluster/recovery/combine-store-reports.ts';
 import { type After, sleepOn } from '../time/clock.ts';
 import { moveText } from './wait-reason-text.ts';
 

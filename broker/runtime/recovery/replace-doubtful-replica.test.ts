@@ -5,8 +5,8 @@ import { encodeEntries } from '../../../proto/log/encode-entries.ts';
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
 import { recordOn } from '../../core/cluster/recovery/test/reports.ts';
 import type { VersionedRecord } from '../../core/cluster/replica/partition-record.ts';
-import { MemberStore } from './store-with-member-metadata.ts';
 import { replaceDoubtfulReplica } from './replace-doubtful-replica.ts';
+import { MemberStore } from './store-with-member-metadata.ts';
 
 type Tools = Parameters<typeof replaceDoubtfulReplica>[1];
 

@@ -12,8 +12,8 @@ import { metadataOf } from '../../core/cluster/recovery/test/reports.ts';
 import { defaultGroupOptions } from '../../core/groups/group-options.ts';
 import { TestLeader } from '../../core/partition/test/test-leader.ts';
 import { markAsBackup } from '../store/store-metadata.ts';
-import { MemberStore } from './store-with-member-metadata.ts';
 import { reportReplica } from './report-replica.ts';
+import { MemberStore } from './store-with-member-metadata.ts';
 
 const queue = (name: string): IEntry => ({
   groupDefined: { name, owner: 'o', createdAt: 1, options: defaultGroupOptions },

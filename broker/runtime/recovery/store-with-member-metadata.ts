@@ -1,7 +1,7 @@
 import { crc32 } from 'node:zlib';
 import { encodeEntries } from '../../../proto/log/encode-entries.ts';
-import type { IEntry } from '../../../proto/log/protobuf-types.ts';
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
+import type { IEntry } from '../../../proto/log/protobuf-types.ts';
 import {
   type PartitionState,
   type StorageAdapter,

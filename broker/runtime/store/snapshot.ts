@@ -1,5 +1,5 @@
-import { ReplicaState } from '../../../proto/log/protobuf-types.ts';
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
+import { ReplicaState } from '../../../proto/log/protobuf-types.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { addRows, emptyRowSummary } from '../../../storage-adapters/retained-checksum.ts';
 import {

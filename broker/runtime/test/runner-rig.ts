@@ -5,12 +5,12 @@ import type { PartitionRecord } from '../../core/cluster/replica/partition-recor
 import type { PeerMessage } from '../../core/cluster/replica/peer-message.ts';
 import { replicaSettings } from '../../core/cluster/replica/replica-settings.ts';
 import { DataPartitionState } from '../../core/groups/data-partition-state.ts';
+import type { RowBatch } from '../../core/log/columnar-entry-batch.ts';
 import {
   type AppendedEntries,
   PartitionLog,
   type StoredLog,
 } from '../../core/log/partition-log.ts';
-import type { RowBatch } from '../../core/log/columnar-entry-batch.ts';
 import type { PartitionEffect } from '../../core/partition/input-and-effect-types.ts';
 import { FeedHub } from '../feed/feed-hub.ts';
 import { NodeMemory } from '../node-memory.ts';

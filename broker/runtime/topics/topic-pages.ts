@@ -3,8 +3,8 @@ import { sumOf } from '../../../proto/shared/sum.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { ReadRow } from '../../core/dispatch/decode-picked-messages.ts';
 import { addressMatcher } from '../../core/routing/address-matcher.ts';
-import { lastOffsets } from '../messages/scan-offset-index.ts';
 import { lastCandidates } from '../messages/scan-group-history.ts';
+import { lastOffsets } from '../messages/scan-offset-index.ts';
 import type { QueryOf, QueryResults, TopicSelection } from '../queries/partition-query-types.ts';
 import {
   buildPage,

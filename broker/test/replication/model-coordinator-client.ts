@@ -7,6 +7,7 @@ import type {
   RegistrationOutcome,
 } from '../../coordinator/coordinator.ts';
 import type { Timeline } from '../../core/cluster/recovery/cluster-timeline.ts';
+import type { StoreIdentity } from '../../core/cluster/replica/check-store-identity.ts';
 import type {
   PartitionRecord,
   VersionedRecord,
@@ -15,7 +16,6 @@ import type {
   Proposal,
   ProposalOutcome,
 } from '../../core/cluster/replica/replica-inputs-and-effects.ts';
-import type { StoreIdentity } from '../../core/cluster/replica/check-store-identity.ts';
 import { copyOf } from '../rig/copy-of.ts';
 import { instantMs } from '../simulation/virtual-time.ts';
 import {

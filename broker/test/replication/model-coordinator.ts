@@ -15,18 +15,18 @@ import type {
   RecoveryRequest,
 } from '../../core/cluster/recovery/store-admission.ts';
 import type { StoreReport } from '../../core/cluster/recovery/store-report.ts';
-import type {
-  PartitionRecord,
-  VersionedRecord,
-} from '../../core/cluster/replica/partition-record.ts';
-import type { Proposal } from '../../core/cluster/replica/replica-inputs-and-effects.ts';
-import { withReplicationFactor } from '../../core/cluster/replica/raise-replication-factor.ts';
 import {
   ownerOfForeignStore,
   type RegisteredStore,
   reasonForNewStorageId,
   type StoreIdentity,
 } from '../../core/cluster/replica/check-store-identity.ts';
+import type {
+  PartitionRecord,
+  VersionedRecord,
+} from '../../core/cluster/replica/partition-record.ts';
+import { withReplicationFactor } from '../../core/cluster/replica/raise-replication-factor.ts';
+import type { Proposal } from '../../core/cluster/replica/replica-inputs-and-effects.ts';
 import type { Random } from '../simulation/random.ts';
 import type { VirtualTime } from '../simulation/virtual-time.ts';
 

@@ -1,6 +1,6 @@
+import type { RowBatch } from '../../core/log/columnar-entry-batch.ts';
 import { EpochStarts } from '../../core/log/epoch-starts.ts';
 import type { LogWrite, StoredLog } from '../../core/log/partition-log.ts';
-import type { RowBatch } from '../../core/log/columnar-entry-batch.ts';
 
 /** One entry of the log. `crc` is its unique identity. */
 export interface ReplicaRow {

@@ -14,10 +14,10 @@ import {
   type ServerCluster,
 } from '../inspect-cluster.ts';
 import { inspect, type Server } from '../inspect-server.ts';
-import { interruptingSignals } from '../report-stopped-services.ts';
-import { prepareStorageTool } from '../stage-release.ts';
 import { RemoteCommandError } from '../remote-shell.ts';
+import { interruptingSignals } from '../report-stopped-services.ts';
 import { heldLevelOf } from '../server-files.ts';
+import { prepareStorageTool } from '../stage-release.ts';
 import { judgeFiles, missingFileText, type NodeWithoutFile } from './backup-coverage.ts';
 import { DraftSet, listSets } from './backup-directory.ts';
 import { type BackupSet, backupPathIn, defaultDirectory, verifyFiles } from './backup-set.ts';

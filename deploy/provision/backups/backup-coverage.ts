@@ -8,8 +8,9 @@
 // A node without a file may have seen newer in-sync sets. But each confirmed message is on at least
 // `minInSync` nodes, so a file has it if fewer are missing (docs/internals/replication.md, rule
 // 36).
-import { newestRecords } from '../../../broker/core/cluster/recovery/member-metadata.ts';
+
 import { nodesIn } from '../../../broker/core/cluster/recovery/combine-store-reports.ts';
+import { newestRecords } from '../../../broker/core/cluster/recovery/member-metadata.ts';
 import {
   isMember,
   type VersionedRecord,

@@ -4,9 +4,9 @@ import { diskFreeBytesSync } from '../../../storage-adapters/dialects/disk-space
 import { bytesText } from '../../../tui/text/number-text.ts';
 import { PreflightError, ProvisionError } from '../errors.ts';
 import type { Server } from '../inspect-server.ts';
-import { spareBytes } from '../stage-release.ts';
 import { shellQuote } from '../remote-shell.ts';
 import { storeUrlOf } from '../server-files.ts';
+import { spareBytes } from '../stage-release.ts';
 import { dataDirectory, workParent } from './work-directory.ts';
 
 /** Chasqui, MariaDB, Java and ZooKeeper. */

@@ -4,9 +4,9 @@ import { ProvisionError } from '../errors.ts';
 import { type ServerCluster, zooKeepersOf } from '../inspect-cluster.ts';
 import type { Server } from '../inspect-server.ts';
 import { stop } from '../node-services.ts';
-import { installedDirectory } from '../stage-release.ts';
 import { shellQuote } from '../remote-shell.ts';
 import { secretPath } from '../server-files.ts';
+import { installedDirectory } from '../stage-release.ts';
 import { printForServer } from '../terminal.ts';
 
 /** The part of the JSON output of `cluster recover` that a restore reads. */

@@ -7,13 +7,12 @@
 // The nodes with a file start first, and bring the cluster back. The emptied nodes follow, because
 // on their own they would create a new cluster.
 import { installServers, type ProvisionPlan, planChanges } from '../apply-changes.ts';
-import { ownArchive } from '../find-install-archives.ts';
 import { checkServers } from '../check-servers.ts';
 import { PreflightError, ProvisionError } from '../errors.ts';
+import { ownArchive } from '../find-install-archives.ts';
 import { isSingle, openCluster, requireAllServers } from '../inspect-cluster.ts';
 import type { Server } from '../inspect-server.ts';
 import { checkSettings, haveSettingsChanged, replaceSettings } from '../install-on-server.ts';
-import { recordStarted, recordStopped, stoppedText } from '../report-stopped-services.ts';
 import {
   awaitListening,
   awaitReady,
@@ -22,8 +21,8 @@ import {
   start,
   stop,
 } from '../node-services.ts';
-import { installedDirectory, prepareStorageTool } from '../stage-release.ts';
 import { base64 } from '../remote-shell.ts';
+import { recordStarted, recordStopped, stoppedText } from '../report-stopped-services.ts';
 import { readServerList } from '../server-list.ts';
 import {
   heldLevelIn,
@@ -33,6 +32,7 @@ import {
   withHeldLevel,
   withHoldAtLeast,
 } from '../settings-file.ts';
+import { installedDirectory, prepareStorageTool } from '../stage-release.ts';
 import { namesOf, printForServer } from '../terminal.ts';
 import { findSet } from './backup-directory.ts';
 import { defaultDirectory } from './backup-set.ts';
@@ -41,9 +41,9 @@ import { confirmRestore } from './confirm-restore.ts';
 import { requireServerSpace } from './free-space.ts';
 import { examineStore, getsNewStore, type OldStore } from './inspect-replaced-store.ts';
 import { runInParallel } from './parallel-tasks.ts';
+import { ServerProgress } from './progress-line.ts';
 import { recoverCluster, resetZooKeeper } from './rebuild-zookeeper-records.ts';
 import { openSet, type RestorableSet } from './restorable-set.ts';
-import { ServerProgress } from './progress-line.ts';
 import { uploadFiles } from './upload-files.ts';
 import { closeInParallel, WorkDirectory } from './work-directory.ts';
 

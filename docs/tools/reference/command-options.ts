@@ -1,5 +1,5 @@
-import type { Option, OptionSet } from '../../../tui/commands/option.ts';
 import { flagsOf } from '../../../tui/commands/flags-from-option-tables.ts';
+import type { Option, OptionSet } from '../../../tui/commands/option.ts';
 import { describeOption, optionFlags } from '../../../tui/commands/parse-arguments.ts';
 import { nodeOptions } from '../../../tui/commands/serve/node-options.ts';
 import { optionName } from '../../../tui/text/option-text.ts';

@@ -2,7 +2,6 @@ import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ignoreUnfinishedRestore } from '../../backups/unfinished-restore.ts';
 import { sql } from '../../generated/sql.ts';
-import { StoreWriter, type WriteOperation, type WriteResult } from '../../queries/store-writer.ts';
 import {
   type Boot,
   checkBoot,
@@ -19,6 +18,7 @@ import {
   type ReadOperation,
   type ReadResult,
 } from '../../queries/read-operation.ts';
+import { StoreWriter, type WriteOperation, type WriteResult } from '../../queries/store-writer.ts';
 import {
   LostWrites,
   type SeenLoss,

@@ -1,12 +1,12 @@
 import type { Socket } from 'node:net';
 import { decodeCallFrame, encodeCallFrame, frameKinds } from '../../../proto/calls/call-frames.ts';
+import { CallResponseReader } from '../../../proto/calls/response-reader.ts';
 import {
   buildWebSocketFrame,
   callSocket,
   opcodes,
   WebSocketReader,
 } from '../../../proto/calls/websocket-framing.ts';
-import { CallResponseReader } from '../../../proto/calls/response-reader.ts';
 import { keepPayloadText } from '../receive/payload-bytes.ts';
 import { ExchangeError } from '../transport/http-exchange.ts';
 import { abortGraceMs } from '../transport/long-poll-exchange.ts';

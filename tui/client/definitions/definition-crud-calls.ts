@@ -19,8 +19,8 @@ import type { Users } from '../resources/users.ts';
 import { retryIfResponseLost } from '../transport/retry-lost-response.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import type { DefinitionItem, DefinitionKind } from './definition-schema.ts';
-import type { ExistingDefinition } from './plan-changes.ts';
 import { canonicalMessage, outgoingMessage } from './normalize-schedule-message.ts';
+import type { ExistingDefinition } from './plan-changes.ts';
 
 /** The parts of a client that definitions use. */
 export interface DefinitionClients {

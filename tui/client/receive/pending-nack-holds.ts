@@ -1,5 +1,5 @@
-import type { HoldScope } from '../../../proto/nack-hold-types.ts';
 import { limits } from '../../../proto/limits.ts';
+import type { HoldScope } from '../../../proto/nack-hold-types.ts';
 import type { AbortSignalLike } from '../transport/light-abort-controller.ts';
 import { withTimeout } from '../transport/timers.ts';
 import type { ReceivedMessage } from './received-message.ts';

@@ -1,6 +1,6 @@
-import { holdScopes } from '../../../proto/nack-hold-types.ts';
 import type { Delivery, Settled } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
+import { holdScopes } from '../../../proto/nack-hold-types.ts';
 import { type AckOptions, encodeResult } from '../resources/job-results.ts';
 import { invalidFieldError } from '../send/encode-json.ts';
 import { roundUpDelay } from '../send/round-up-delay.ts';

@@ -42,6 +42,7 @@ import {
 } from '../worker/work-options.ts';
 import { type BatchHandler, type Handler, Worker, type WorkerOptions } from '../worker/worker.ts';
 import { startWorker, type WorkerHandle } from '../worker/worker-handle.ts';
+import { Groups, type WhyOptions } from './groups.ts';
 import type {
   CountOptions,
   DeleteMatchesOptions,
@@ -54,7 +55,6 @@ import {
   type SearchOptions,
   type TakeBackOptions,
 } from './receive-settle-browse-calls.ts';
-import { Groups, type WhyOptions } from './groups.ts';
 import { type RedriveOptions, type RedriveStep, redriveDeadLetters } from './redrive-at-rate.ts';
 
 /** State that all consumers of one client share. */

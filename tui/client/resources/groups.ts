@@ -24,9 +24,9 @@ import {
   type MethodUsage,
   refuseUnknownOptions,
 } from '../unknown-option-checks.ts';
-import { GroupMessages } from './receive-settle-browse-calls.ts';
 import { explainMissingIncidents, fetchDefinition } from './older-node-errors.ts';
 import { previewUpdate } from './preview-update.ts';
+import { GroupMessages } from './receive-settle-browse-calls.ts';
 
 export interface WhyOptions extends CallOptions {
   /**

@@ -26,8 +26,8 @@ import {
   type MethodUsage,
   refuseUnknownOptions,
 } from '../unknown-option-checks.ts';
-import { GroupMessages } from './receive-settle-browse-calls.ts';
 import { decodeEndedMessage, type EndedMessage } from './job-results.ts';
+import { GroupMessages } from './receive-settle-browse-calls.ts';
 
 export interface SendOptions extends CallOptions {
   /**

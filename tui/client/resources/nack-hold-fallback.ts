@@ -1,5 +1,5 @@
-import { type NotHeldReason, notHeldReasons } from '../../../proto/nack-hold-types.ts';
 import type { SettleRequest, SettleResults } from '../../../proto/http/messages.ts';
+import { type NotHeldReason, notHeldReasons } from '../../../proto/nack-hold-types.ts';
 import { ChasquiError, type Issue } from '../chasqui-error.ts';
 import { warnOnce } from '../unknown-option-checks.ts';
 

@@ -1,6 +1,6 @@
-import type { CancelPrefixResult, CancelResult } from '../../../proto/http/unique-jobs.ts';
 import type { Receipt } from '../../../proto/http/messages.ts';
 import type { Queue } from '../../../proto/http/queues.ts';
+import type { CancelPrefixResult, CancelResult } from '../../../proto/http/unique-jobs.ts';
 import type { FeedMessage, FeedOptions, OpenFeed } from '../receive/follow-feed.ts';
 import type { PayloadValidator } from '../receive/payload-schema.ts';
 import { type SendOne, sendToQueue, withBackpressure } from '../send/add-to-send-buffer.ts';

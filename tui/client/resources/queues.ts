@@ -1,13 +1,13 @@
+import type { MessageEnd } from '../../../proto/http/message-results.ts';
+import type { CopyRequest, CopyResults } from '../../../proto/http/messages.ts';
+import { queuePaths } from '../../../proto/http/paths.ts';
+import type { CreateQueue, ListQueuesQuery, Queue, QueuePage } from '../../../proto/http/queues.ts';
 import type {
   CancelPrefixResult,
   CancelResult,
   Job as JobJson,
   PrefixCount,
 } from '../../../proto/http/unique-jobs.ts';
-import type { MessageEnd } from '../../../proto/http/message-results.ts';
-import type { CopyRequest, CopyResults } from '../../../proto/http/messages.ts';
-import { queuePaths } from '../../../proto/http/paths.ts';
-import type { CreateQueue, ListQueuesQuery, Queue, QueuePage } from '../../../proto/http/queues.ts';
 import { ChasquiError, missingNameError } from '../chasqui-error.ts';
 import { encodeJson } from '../send/encode-json.ts';
 import type { Sender } from '../send/sender.ts';

@@ -43,8 +43,8 @@ import {
   matchPages,
   type PageRequest,
 } from './message-search-actions.ts';
-import { explainOlderNode } from './older-node-errors.ts';
 import { settleWithHolds } from './nack-hold-fallback.ts';
+import { explainOlderNode } from './older-node-errors.ts';
 
 export interface SearchOptions extends CallOptions {
   /** State of the messages to search. Default: ready. */

@@ -1,7 +1,7 @@
 import { sleep } from '../transport/timers.ts';
 import { callOptions, knownOptions, type MethodUsage } from '../unknown-option-checks.ts';
-import { type IdPage, matchPages, type PageRequest } from './message-search-actions.ts';
 import type { Groups } from './groups.ts';
+import { type IdPage, matchPages, type PageRequest } from './message-search-actions.ts';
 import { type JobClock, retryDuringOutage, waitUntil } from './retry-during-outage.ts';
 
 /** A redrive with a rate sizes its batches for about this many calls per second. */

@@ -4,8 +4,8 @@
 // The heartbeat may learn of the end before the call that caused it has its response. So such a
 // call is recorded when it begins, and the heartbeat waits for its result.
 
-import type { CancelPrefixResult, CancelResult } from '../../../proto/http/unique-jobs.ts';
 import type { Settled, SettleRefused, SettleRequest } from '../../../proto/http/messages.ts';
+import type { CancelPrefixResult, CancelResult } from '../../../proto/http/unique-jobs.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { ReceivedMessage } from '../receive/received-message.ts';
 import { type Interruption, JobRun } from './job-run.ts';

@@ -4,8 +4,8 @@ import { failingMin } from '../../../proto/shared/diagnosis/groups/failed-attemp
 import { sumOf } from '../../../proto/shared/sum.ts';
 import type { AffectedGroup, BrokerCause, Chasqui } from '../../client/client.ts';
 import { ChasquiError } from '../../client/internal.ts';
-import { groupsText } from '../../operations/diagnosis/fetch-broker-causes.ts';
 import { groupNameOf } from '../../operations/diagnosis/add-findings-to-cause.ts';
+import { groupsText } from '../../operations/diagnosis/fetch-broker-causes.ts';
 import { paginate } from '../../operations/paginate.ts';
 import { commaCountText, thousandsText } from '../../text/number-text.ts';
 import { type CommandContext, defineCommand } from '../command.ts';

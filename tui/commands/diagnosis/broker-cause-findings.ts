@@ -10,14 +10,14 @@ import {
   groupKey,
 } from '../../../proto/shared/diagnosis/incidents/affected-groups.ts';
 import type { AffectedGroup, BrokerCause, Reason } from '../../client/client.ts';
-import { totalsText } from '../../operations/diagnosis/fetch-broker-causes.ts';
-import { fetchVerdictWithComparison } from '../../operations/diagnosis/fetch-verdict-with-comparison.ts';
 import {
   adviceOfBroker,
   findCauseInGroup,
   groupNameOf,
   withGroupFindings,
 } from '../../operations/diagnosis/add-findings-to-cause.ts';
+import { totalsText } from '../../operations/diagnosis/fetch-broker-causes.ts';
+import { fetchVerdictWithComparison } from '../../operations/diagnosis/fetch-verdict-with-comparison.ts';
 import { thousandsText } from '../../text/number-text.ts';
 import { findingAgeText } from '../../text/past-incident-text.ts';
 import { safeText } from '../../text/safe-text.ts';

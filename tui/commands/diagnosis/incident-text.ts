@@ -5,14 +5,14 @@ import type { Advice } from '../../../proto/shared/diagnosis/cause-definition.ts
 import { groupCount, groupKey } from '../../../proto/shared/diagnosis/incidents/affected-groups.ts';
 import { incidentGroupsOf } from '../../../proto/shared/diagnosis/incidents/current-incidents.ts';
 import type { CurrentIncident, Reason } from '../../client/client.ts';
-import { scopeText } from '../../operations/diagnosis/current-incidents.ts';
 import { adviceOfBroker, groupNameOf } from '../../operations/diagnosis/add-findings-to-cause.ts';
+import { scopeText } from '../../operations/diagnosis/current-incidents.ts';
 import { buildIncidentReport } from '../../operations/diagnosis/incident-report.ts';
 import { clockText } from '../../text/number-text.ts';
 import type { CommandContext } from '../command.ts';
 import { fetchReaderPermissions, type PrintedAdvice, printedAdvice } from './advice-lines.ts';
-import { indentedBlock } from './group-findings-advice.ts';
 import { fetchVerdicts, noTroubleText } from './broker-cause-findings.ts';
+import { indentedBlock } from './group-findings-advice.ts';
 
 /** Writes the lines of each incident. Its advice is that of its worst queue or subscription. */
 export async function incidentTexts(

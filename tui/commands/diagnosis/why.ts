@@ -5,8 +5,8 @@ import type {
   BrokerCausesQuery,
   BrokerIncident,
 } from '../../client/client.ts';
-import { fetchBrokerCauses } from '../../operations/diagnosis/fetch-broker-causes.ts';
 import { fetchCurrentIncidents } from '../../operations/diagnosis/current-incidents.ts';
+import { fetchBrokerCauses } from '../../operations/diagnosis/fetch-broker-causes.ts';
 import { hasErrorCode } from '../../operations/has-error-code.ts';
 import { commaCountText } from '../../text/number-text.ts';
 import { type CommandContext, defineCommand, isHumanReadable } from '../command.ts';

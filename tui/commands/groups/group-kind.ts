@@ -3,15 +3,15 @@ import { formatRunTime, webhookStopText } from '../../../proto/shared/diagnosis/
 import { earlierRulesText } from '../../../proto/shared/diagnosis/groups/postponed-messages.ts';
 import type { Chasqui, QueueClient, SubscriptionClient } from '../../client/client.ts';
 import type { Groups } from '../../client/internal.ts';
-import { type GroupDescription, unsettledCount } from '../../operations/unsettled-count.ts';
 import { hasErrorCode } from '../../operations/has-error-code.ts';
+import { type GroupDescription, unsettledCount } from '../../operations/unsettled-count.ts';
 import { duplicatesText } from '../../text/duplicates-text.ts';
 import { ackTimeText, ageText, bytesText, countText, rateText } from '../../text/number-text.ts';
 import { optionDetails } from '../../text/option-text.ts';
 import { ruleText } from '../../text/postponement-text.ts';
 import type { CommandContext } from '../command.ts';
-import { flag } from '../option.ts';
 import { optionColumns } from '../flags-from-option-tables.ts';
+import { flag } from '../option.ts';
 import { details, type TableColumn, table } from '../print/output-view.ts';
 import { placementRows } from '../print/placement-rows.ts';
 import type { ResourceKind } from '../resource-commands.ts';

@@ -29,8 +29,8 @@ import { ProgressLine } from '../print/progress-line.ts';
 import { printNoMatchAdvice } from '../print/search-progress.ts';
 import { needsPermission } from '../resource-commands.ts';
 import { countEachSearch, requiredSearch, requiredSearchOption } from './count-matches.ts';
-import { expiryWarnings } from './postpone-expiry-warnings.ts';
 import type { GroupKind } from './group-kind.ts';
+import { expiryWarnings } from './postpone-expiry-warnings.ts';
 import { withIneffectiveTerms } from './search-term-warnings.ts';
 
 const rate: Option<string | undefined> = {

@@ -1,7 +1,7 @@
 import type { ErrorCode, MessageStatus, PurgeResult } from '../../client/client.ts';
 import { ChasquiError } from '../../client/internal.ts';
-import { unsettledCount } from '../../operations/unsettled-count.ts';
 import { hasErrorCode } from '../../operations/has-error-code.ts';
+import { unsettledCount } from '../../operations/unsettled-count.ts';
 import { countText, thousandsText } from '../../text/number-text.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError } from '../command-error.ts';
@@ -19,9 +19,9 @@ import {
   deletionQuestion,
   selectionOf,
 } from './delete-matches.ts';
+import { warnRetainedPayloads } from './deleted-payload-warning.ts';
 import type { GroupKind } from './group-kind.ts';
 import { reportOtherMatches } from './postponed-matches-hint.ts';
-import { warnRetainedPayloads } from './deleted-payload-warning.ts';
 import { listedByName, withIneffectiveTerms } from './search-term-warnings.ts';
 
 const scopes = ['waiting', 'dead', 'all'] as const;

@@ -11,9 +11,9 @@ import { text } from '../print/output-view.ts';
 import { ProgressLine } from '../print/progress-line.ts';
 import { printNoMatchAdvice } from '../print/search-progress.ts';
 import { needsPermission } from '../resource-commands.ts';
-import { dedupIdsWarning, warnOfTakenIds } from './taken-dedup-id-warnings.ts';
 import type { GroupKind } from './group-kind.ts';
 import { warnIneffectiveTerms, withIneffectiveTerms } from './search-term-warnings.ts';
+import { dedupIdsWarning, warnOfTakenIds } from './taken-dedup-id-warnings.ts';
 
 const rate: Option<number | undefined> = {
   describe:

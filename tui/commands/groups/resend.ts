@@ -11,17 +11,17 @@ import { isJson, utf8Of } from '../../text/payload-text.ts';
 import { type CommandContext, defineCommand, type TypedValues } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { requirePermission } from '../confirm.ts';
+import { flagsOf, readFlags, typedValues } from '../flags-from-option-tables.ts';
 import { sendBatch } from '../messages/send-lines.ts';
 import { parseAddress, payloadArgument } from '../messages/send-options.ts';
 import { flag, one } from '../option.ts';
-import { flagsOf, readFlags, typedValues } from '../flags-from-option-tables.ts';
 import { outgoingPayload } from '../parse/outgoing-payload.ts';
 import { readPayload } from '../parse/read-payload.ts';
 import { describeError } from '../print/describe-error.ts';
 import { text } from '../print/output-view.ts';
 import type { RefusedItem } from '../print/report-error.ts';
 import { needsPermission } from '../resource-commands.ts';
-import { dedupIdWarning } from './taken-dedup-id-warnings.ts';
+import { warnRetainedPayloads } from './deleted-payload-warning.ts';
 import type { GroupKind } from './group-kind.ts';
 import { fetchDeadLetter } from './purge-pause-delete-commands.ts';
 import {
@@ -35,7 +35,7 @@ import {
   replacingFields,
   requireCapacity,
 } from './resend-waiting-message.ts';
-import { warnRetainedPayloads } from './deleted-payload-warning.ts';
+import { dedupIdWarning } from './taken-dedup-id-warnings.ts';
 
 type OriginalMessage = Omit<MessageStatus, 'groups'>;
 /** The message to replace. `queued` is set if it is a waiting message, and not a dead letter. */

@@ -8,8 +8,8 @@ import {
 } from '../../../proto/shared/text/topics/mqtt-names.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
-import { type Argument, flag, optional, text } from '../option.ts';
 import { flagsOf } from '../flags-from-option-tables.ts';
+import { type Argument, flag, optional, text } from '../option.ts';
 
 /** The flags of every command that sends. */
 export const sendOptions = {

@@ -5,8 +5,8 @@ import type { Receipt, Refused } from '../../client/client.ts';
 import { durationText } from '../../text/number-text.ts';
 import type { CommandContext } from '../command.ts';
 import { usageError } from '../command-error.ts';
-import type { ValuesOf } from '../option.ts';
 import { readFlags } from '../flags-from-option-tables.ts';
+import type { ValuesOf } from '../option.ts';
 import { decodeText } from '../parse/convert-to-utf8.ts';
 import {
   looksLikeBrokenJson,

@@ -1,8 +1,8 @@
 import type { MessageStatus } from '../../client/client.ts';
 import { fetchResult } from '../../operations/messages/fetch-ack-result.ts';
 import { readableResult } from '../../payloads/decoded-text.ts';
-import { hiddenText } from '../../text/no-access-count-text.ts';
 import { deadReasonText, messageEventText, progressText } from '../../text/message-event-text.ts';
+import { hiddenText } from '../../text/no-access-count-text.ts';
 import type { ResultFields } from '../../text/payload-text.ts';
 import { stateWord } from '../../text/postponement-text.ts';
 import { defineCommand } from '../command.ts';

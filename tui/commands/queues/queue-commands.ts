@@ -1,6 +1,7 @@
 import { groupOptions, queueMessageOptions } from '../../../proto/options.ts';
 import type { MessageEnd, Queue, Receipt } from '../../client/client.ts';
 import { defineCommand } from '../command.ts';
+import { flagsOf, readFlags } from '../flags-from-option-tables.ts';
 import {
   type GroupKind,
   groupContentText,
@@ -13,7 +14,6 @@ import { payloadArgument, sendOptions } from '../messages/send-options.ts';
 import { receiptText, receiptView, sendPayloads } from '../messages/send-payloads.ts';
 import { resultView, waitForOutcomes } from '../messages/wait.ts';
 import { type Argument, flag, one } from '../option.ts';
-import { flagsOf, readFlags } from '../flags-from-option-tables.ts';
 import type { OutputView } from '../print/output-view.ts';
 import type { CreatableKind } from '../resource-commands.ts';
 

@@ -10,6 +10,7 @@ import { type CommandContext, defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { namesOptions } from '../common-options.ts';
 import { confirmFlag } from '../confirm.ts';
+import { flagsOf, readFlags, typedValues } from '../flags-from-option-tables.ts';
 import { messageValues } from '../groups/resend.ts';
 import { payloadArgument, sendOptions } from '../messages/send-options.ts';
 import { readGivenPayload, receiptView } from '../messages/send-payloads.ts';
@@ -21,7 +22,6 @@ import {
   text as textOption,
   type ValuesOf,
 } from '../option.ts';
-import { flagsOf, readFlags, typedValues } from '../flags-from-option-tables.ts';
 import { withHiddenCount } from '../print/forbidden-row-count.ts';
 import { details, table, text } from '../print/output-view.ts';
 import { deletedView, ifExistsFlag, ifNotExistsFlag } from '../resource-commands.ts';

@@ -10,8 +10,8 @@ import { flag, one, optional, text } from '../option.ts';
 import { details, text as textView } from '../print/output-view.ts';
 import { newPassword, passwordReader, passwordStdin } from '../shell/read-password.ts';
 import { canAsk } from '../shell/shell.ts';
-import { localContextFor, saveLocalContext } from '../up/local-context.ts';
 import { requireLocalNode } from '../up/find-local-node.ts';
+import { localContextFor, saveLocalContext } from '../up/local-context.ts';
 
 export const register = defineCommand({
   name: 'register',

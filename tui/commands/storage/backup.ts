@@ -5,8 +5,8 @@ import { text } from '../print/output-view.ts';
 import { ProgressLine } from '../print/progress-line.ts';
 import { locateStore, storeOptions } from '../serve/node-options.ts';
 import { withStartErrors } from '../serve/run-node.ts';
-import { backupFile } from './resolve-backup-path.ts';
 import { withoutPassword } from './redact-password.ts';
+import { backupFile } from './resolve-backup-path.ts';
 
 interface BackedUp {
   readonly store: string;

@@ -6,8 +6,8 @@ import { details, text } from '../print/output-view.ts';
 import { ProgressLine } from '../print/progress-line.ts';
 import { locateStore, storeOptions } from '../serve/node-options.ts';
 import { withStartErrors } from '../serve/run-node.ts';
-import { backupFile } from './resolve-backup-path.ts';
 import { withoutPassword } from './redact-password.ts';
+import { backupFile } from './resolve-backup-path.ts';
 
 type Restored = RestoredStore & { readonly store: string; readonly file: string };
 

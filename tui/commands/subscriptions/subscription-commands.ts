@@ -1,14 +1,14 @@
 import { groupOptions } from '../../../proto/options.ts';
 import type { SeekResult, Subscription, SubscriptionStart } from '../../client/client.ts';
-import { unsettledCount } from '../../operations/unsettled-count.ts';
 import { hasErrorCode } from '../../operations/has-error-code.ts';
 import { omitUndefined } from '../../operations/omit-undefined.ts';
+import { unsettledCount } from '../../operations/unsettled-count.ts';
 import { countText } from '../../text/number-text.ts';
 import { quoteWord } from '../../text/shell-quote.ts';
 import { defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { confirmFlag } from '../confirm.ts';
-import { lossAnswer, lossQuestion, warnOfLoss } from '../option-change-loss-warning.ts';
+import { flagsOf, readFlags } from '../flags-from-option-tables.ts';
 import {
   type GroupKind,
   groupContentText,
@@ -19,7 +19,7 @@ import {
 } from '../groups/group-kind.ts';
 import { normalizeAddress } from '../messages/send-options.ts';
 import { flag, one } from '../option.ts';
-import { flagsOf, readFlags } from '../flags-from-option-tables.ts';
+import { lossAnswer, lossQuestion, warnOfLoss } from '../option-change-loss-warning.ts';
 import { text } from '../print/output-view.ts';
 import { needsPermission } from '../resource-commands.ts';
 import { startOption } from './start-position.ts';

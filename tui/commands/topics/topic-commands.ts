@@ -18,6 +18,7 @@ import { usageError } from '../command-error.ts';
 import { searchOption } from '../common-options.ts';
 import { confirmFlag } from '../confirm.ts';
 import { tailCommand } from '../feed/tail-command.ts';
+import { optionColumns } from '../flags-from-option-tables.ts';
 import { warnRetainedPayloads } from '../groups/deleted-payload-warning.ts';
 import { decodingOptions, payloadColumn } from '../messages/decoding-options.ts';
 import {
@@ -30,7 +31,6 @@ import {
 } from '../messages/send-options.ts';
 import { receiptText, receiptView, sendPayloads } from '../messages/send-payloads.ts';
 import { type Argument, flag, integer, type Option, one, text as textOption } from '../option.ts';
-import { optionColumns } from '../flags-from-option-tables.ts';
 import { parseTimestamp, parseUnixTime } from '../parse/timestamp.ts';
 import { details, table, text } from '../print/output-view.ts';
 import { placementRows } from '../print/placement-rows.ts';

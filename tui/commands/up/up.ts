@@ -2,7 +2,6 @@ import { type CommandContext, defineCommand } from '../command.ts';
 import { flag, integer } from '../option.ts';
 import { text } from '../print/output-view.ts';
 import { advertiseWarning } from '../serve/certificate-host-check.ts';
-import { usesSqlite } from '../serve/prepare-local-cluster-stores.ts';
 import { type Env, variableName } from '../serve/env-and-config-file.ts';
 import {
   defaultStoreWarning,
@@ -11,6 +10,7 @@ import {
   refuseOtherStore,
   storeLocationOf,
 } from '../serve/node-options.ts';
+import { usesSqlite } from '../serve/prepare-local-cluster-stores.ts';
 import { runNode, type ServingNode } from '../serve/run-node.ts';
 import { withAllSettings } from '../serve/setting-flags.ts';
 import { announceOwnNode, logStartupText, startupText } from '../serve/startup-text.ts';
@@ -20,8 +20,8 @@ import { findRunningCluster } from './cluster/attach-cluster.ts';
 import { type ClusterRow, localClusterText } from './cluster/local-cluster-text.ts';
 import { nodesMax, planCluster, refusedSettingsHelp } from './cluster/plan-cluster.ts';
 import { attachToCluster, upCluster } from './cluster/up-cluster.ts';
-import { contextForUp, saveLocalContext } from './local-context.ts';
 import { findLocalNode } from './find-local-node.ts';
+import { contextForUp, saveLocalContext } from './local-context.ts';
 import { type NodePlan, planNode, rememberAddress, withFreePort } from './plan-node.ts';
 import { upWithUi } from './up-with-ui.ts';
 

@@ -10,8 +10,8 @@ import { type AnyCommand, type CommandContext, defineCommand } from '../command.
 import { usageError } from '../command-error.ts';
 import { namesOptions } from '../common-options.ts';
 import { confirmFlag } from '../confirm.ts';
-import { flag, integer, one, optional } from '../option.ts';
 import { flagsForUpdate, readFlags, typedValues } from '../flags-from-option-tables.ts';
+import { flag, integer, one, optional } from '../option.ts';
 import { details, type TableView, table, text, withCommandHints } from '../print/output-view.ts';
 import { newPassword, passwordReader, passwordStdin } from '../shell/read-password.ts';
 

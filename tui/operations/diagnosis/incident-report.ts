@@ -23,9 +23,9 @@ import { queueRowOf } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import { groupCount } from '../../../proto/shared/diagnosis/incidents/affected-groups.ts';
 import type { AffectedGroup, BrokerCause, CurrentIncident, Reason } from '../../client/client.ts';
 import { commaCountText, thousandsText } from '../../text/number-text.ts';
-import { groupsText } from './fetch-broker-causes.ts';
-import { causesInGroup } from './current-incidents.ts';
 import { adviceOfBroker, groupNameOf } from './add-findings-to-cause.ts';
+import { causesInGroup } from './current-incidents.ts';
+import { groupsText } from './fetch-broker-causes.ts';
 
 /** A sentence about a culprit. `search` selects its messages, and `name` is that of a worker. */
 export interface Culprit {

@@ -4,8 +4,8 @@ import type { AdvisedKey } from '../../../proto/shared/diagnosis/cause-definitio
 import { clientRowOf } from '../../../proto/shared/diagnosis/client-causes.ts';
 import { groupCount, groupKey } from '../../../proto/shared/diagnosis/incidents/affected-groups.ts';
 import type { AffectedGroup, BrokerCause } from '../../client/client.ts';
-import { causesInGroup } from '../../operations/diagnosis/current-incidents.ts';
 import { adviceOfBroker, groupNameOf } from '../../operations/diagnosis/add-findings-to-cause.ts';
+import { causesInGroup } from '../../operations/diagnosis/current-incidents.ts';
 import {
   buildIncidentReport,
   type IncidentReport,
@@ -26,8 +26,8 @@ import {
 import { showResource } from '../views/resource-page.ts';
 import { burstRefusal } from './advised-actions.ts';
 import { isClusterCause } from './poll-current-incidents.ts';
-import type { IncidentRow } from './stable-incident-rows.ts';
 import { readComparedReasons, readComparison } from './poll-message-comparison.ts';
+import type { IncidentRow } from './stable-incident-rows.ts';
 
 /** Reads the counts and the verdict of an incident's queue or subscription. */
 export function readGroup(

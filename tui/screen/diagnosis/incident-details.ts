@@ -7,12 +7,12 @@ import { queueRowOf } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import { groupCount } from '../../../proto/shared/diagnosis/incidents/affected-groups.ts';
 import { incidentGroupsOf } from '../../../proto/shared/diagnosis/incidents/current-incidents.ts';
 import type { AffectedGroup, BrokerCause } from '../../client/client.ts';
+import { groupNameOf } from '../../operations/diagnosis/add-findings-to-cause.ts';
 import {
   causesInGroup,
   headlineOf,
   scopeText,
 } from '../../operations/diagnosis/current-incidents.ts';
-import { groupNameOf } from '../../operations/diagnosis/add-findings-to-cause.ts';
 import type { Culprit } from '../../operations/diagnosis/incident-report.ts';
 import { shortDurationText, thousandsText, timeOfDayText } from '../../text/number-text.ts';
 import { findingAgeText } from '../../text/past-incident-text.ts';
@@ -32,8 +32,8 @@ import type { StyleToken } from '../terminal/theme.ts';
 import { dataSafetyOf } from '../views/cluster/data-safety.ts';
 import { readChart } from '../views/queues/chart-pane.ts';
 import { adviceText } from './advice-text.ts';
-import { isClusterCause } from './poll-current-incidents.ts';
 import { incidentRepairs, openIncidentAction, readIncidentReport } from './incident-actions.ts';
+import { isClusterCause } from './poll-current-incidents.ts';
 import type { IncidentRow } from './stable-incident-rows.ts';
 import { incidentStyle } from './verdict-style.ts';
 

@@ -8,9 +8,9 @@ import type { Screen } from '../screen.ts';
 import type { Box, Size } from '../terminal/areas-and-borders.ts';
 import { fitLine, type Line, lineText, lineWidth, span } from '../terminal/styled-line.ts';
 import { textWidth, truncateName } from '../terminal/text-width.ts';
-import { type IncidentListing, readIncidents } from './poll-current-incidents.ts';
 import { hasGroupChoice, incidentActions, readGroup } from './incident-actions.ts';
 import { incidentDetailsBox } from './incident-details.ts';
+import { type IncidentListing, readIncidents } from './poll-current-incidents.ts';
 import { type IncidentRow, refreshRows, withNextGroup } from './stable-incident-rows.ts';
 import { incidentStyle } from './verdict-style.ts';
 

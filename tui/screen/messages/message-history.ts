@@ -6,8 +6,8 @@ import {
 import type { MessageStatus } from '../../client/client.ts';
 import { fetchResult } from '../../operations/messages/fetch-ack-result.ts';
 import { readableResult } from '../../payloads/decoded-text.ts';
-import { hiddenText } from '../../text/no-access-count-text.ts';
 import { deadReasonText, messageEventText, progressText } from '../../text/message-event-text.ts';
+import { hiddenText } from '../../text/no-access-count-text.ts';
 import {
   dayText,
   shortDurationText,

@@ -1,8 +1,8 @@
 import { type Instance, render, Text, useApp, useIsScreenReaderEnabled } from 'ink';
 import { useRef } from 'react';
 import type { ScreenFrame } from '../draw-frame.ts';
-import { ScreenLayout } from './components/screen-layout.tsx';
 import { TerminalStyleContext } from './components/row.tsx';
+import { ScreenLayout } from './components/screen-layout.tsx';
 import { detectTerminalStyle, type TerminalStyle } from './terminal-style.ts';
 
 /** The parts of Ink that exist only inside a component. */

@@ -4,8 +4,8 @@ import { arnLabel, deadChainOf } from '../../../../proto/options.ts';
 import { type GroupRecord, type QueueRecord, versionBumpEntry } from '../catalog-record.ts';
 import type { CatalogState } from '../catalog-state.ts';
 import { type Actor, may } from './authorize.ts';
-import { delegationOf, hasTokenEnded, replacesToken, setterProblem } from './run-as-permissions.ts';
 import { isAllowed, storedActor } from './resource-access.ts';
+import { delegationOf, hasTokenEnded, replacesToken, setterProblem } from './run-as-permissions.ts';
 import { maySetWebhook } from './webhook-permissions.ts';
 
 /**

@@ -6,8 +6,8 @@ import type { WebhookStop } from '../../../../proto/shared/diagnosis/groups/heal
 import { type GroupRecord, versionBumpEntry } from '../catalog-record.ts';
 import type { CatalogState } from '../catalog-state.ts';
 import type { AccessAction, Actor } from './authorize.ts';
-import { delegationOf, setterProblem } from './run-as-permissions.ts';
 import { isAllowed, storedActor } from './resource-access.ts';
+import { delegationOf, setterProblem } from './run-as-permissions.ts';
 
 function mayAll(
   catalog: CatalogState,

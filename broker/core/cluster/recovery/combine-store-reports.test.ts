@@ -1,8 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { aloneTimeline } from './cluster-timeline.ts';
-import type { StoreReport } from './store-report.ts';
 import { surveyStores } from './combine-store-reports.ts';
+import type { StoreReport } from './store-report.ts';
 import {
   cluster,
   emptyReportOf,

@@ -11,10 +11,6 @@ import {
   recoveryEpochAbove,
   type Timeline,
 } from './cluster-timeline.ts';
-import { isRestored } from './member-metadata.ts';
-import { commonEnd, hasAllCommitted, rankReplicas } from './rank-replicas.ts';
-import { type CoordinatorView, isLost, type RecoveryRequest } from './store-admission.ts';
-import type { ReplicaReport, ReportedDefinition, StoreReport } from './store-report.ts';
 import {
   type MissingNode,
   type OperatorFacts,
@@ -22,6 +18,10 @@ import {
   type StoreSurvey,
   surveyStores,
 } from './combine-store-reports.ts';
+import { isRestored } from './member-metadata.ts';
+import { commonEnd, hasAllCommitted, rankReplicas } from './rank-replicas.ts';
+import { type CoordinatorView, isLost, type RecoveryRequest } from './store-admission.ts';
+import type { ReplicaReport, ReportedDefinition, StoreReport } from './store-report.ts';
 
 /** The decision for one partition. */
 export interface PartitionPlan {

@@ -1,7 +1,7 @@
 import { catalogPartition } from '../../../../proto/log/partition-hash.ts';
 import { compareLogs, type LogReport } from '../controller/elect-leader.ts';
-import type { VersionedRecord } from '../replica/partition-record.ts';
 import type { RegisteredStore } from '../replica/check-store-identity.ts';
+import type { VersionedRecord } from '../replica/partition-record.ts';
 import type { ClusterRecord, PartitionRevival, Timeline } from './cluster-timeline.ts';
 import { isRestored, type MemberMetadata } from './member-metadata.ts';
 

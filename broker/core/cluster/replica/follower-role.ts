@@ -1,5 +1,5 @@
-import type { PartitionLog } from '../../log/partition-log.ts';
 import { batchEndOf, rowsFrom } from '../../log/columnar-entry-batch.ts';
+import type { PartitionLog } from '../../log/partition-log.ts';
 import type { PartitionRecord } from './partition-record.ts';
 import type { AppendRequest, CancelledSnapshot, Hello, PeerMessage } from './peer-message.ts';
 import type { ReplicaContext } from './replica-context.ts';

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { emptyLog } from '../../log/partition-log.ts';
 import type { RowBatch } from '../../log/columnar-entry-batch.ts';
+import { emptyLog } from '../../log/partition-log.ts';
 import type { PeerMessage } from './peer-message.ts';
 import type { ReplicaEffect } from './replica-inputs-and-effects.ts';
 import { replicaSettings } from './replica-settings.ts';

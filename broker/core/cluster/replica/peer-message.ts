@@ -1,5 +1,5 @@
-import type { LeaderEpochStart } from '../../log/epoch-starts.ts';
 import type { RowBatch } from '../../log/columnar-entry-batch.ts';
+import type { LeaderEpochStart } from '../../log/epoch-starts.ts';
 
 /**
  * The messages between the replicas of one partition (docs/internals/replication.md, rules 10 to

@@ -1,5 +1,5 @@
-import type { LogWrite, PartitionLog } from '../../log/partition-log.ts';
 import type { RowBatch } from '../../log/columnar-entry-batch.ts';
+import type { LogWrite, PartitionLog } from '../../log/partition-log.ts';
 import type { LivenessCondition, PartitionRecord, VersionedRecord } from './partition-record.ts';
 import type { PeerMessage } from './peer-message.ts';
 import type { ReplicaSettings } from './replica-settings.ts';

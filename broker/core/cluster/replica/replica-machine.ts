@@ -1,5 +1,5 @@
-import type { PartitionLog } from '../../log/partition-log.ts';
 import type { RowBatch } from '../../log/columnar-entry-batch.ts';
+import type { PartitionLog } from '../../log/partition-log.ts';
 import { FollowerRole } from './follower-role.ts';
 import { LeaderRole } from './leader-role.ts';
 import { isMember, type VersionedRecord } from './partition-record.ts';

@@ -2,6 +2,12 @@
 // to the next, and need no store.
 
 import {
+  groupLatenessOf,
+  hasBacklog,
+  unservedCounts,
+  waitingCount,
+} from '../../../../proto/shared/diagnosis/groups/count-waiting-messages.ts';
+import {
   failedPercent,
   isDeadLettering,
   isFailing,
@@ -16,12 +22,6 @@ import {
   type Reason,
   severityOf,
 } from '../../../../proto/shared/diagnosis/groups/verdict.ts';
-import {
-  groupLatenessOf,
-  hasBacklog,
-  unservedCounts,
-  waitingCount,
-} from '../../../../proto/shared/diagnosis/groups/count-waiting-messages.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import { type IncidentKind, isOpen, type StoredIncident } from '../../groups/incident-records.ts';
 import { type EffectStart, lateSince, startsAfter } from './symptom-starts.ts';

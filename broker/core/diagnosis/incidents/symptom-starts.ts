@@ -3,9 +3,9 @@
 // record, so the leader also remembers when a survey first saw each effect.
 import type { CauseEffect } from '../../../../proto/shared/diagnosis/cause-effects.ts';
 import { msOf } from '../../../../proto/shared/diagnosis/format-text.ts';
+import { groupLatenessOf } from '../../../../proto/shared/diagnosis/groups/count-waiting-messages.ts';
 import type { GroupHealth } from '../../../../proto/shared/diagnosis/groups/health-facts.ts';
 import { effectOf, type Reason } from '../../../../proto/shared/diagnosis/groups/verdict.ts';
-import { groupLatenessOf } from '../../../../proto/shared/diagnosis/groups/count-waiting-messages.ts';
 
 /** Trouble that returns within this time continues its incident. */
 export const gapMsMax = 60_000;

@@ -32,13 +32,13 @@ import {
   type WorkerLastAttempt,
 } from '../workers/stuck-workers.ts';
 import { poolsOf } from '../workers/worker-pools.ts';
+import { findStarvation, lowestOtherPriority, rankCulprit } from './compare-priorities.ts';
 import {
   compareArrivals,
   type Flood,
   floodBesideRule,
   withoutEarlierFlood,
 } from './find-arrival-floods.ts';
-import { findStarvation, lowestOtherPriority, rankCulprit } from './compare-priorities.ts';
 import {
   type ComparedRun,
   compareRunTimes,

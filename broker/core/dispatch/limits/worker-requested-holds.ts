@@ -1,5 +1,5 @@
-import type { HoldResult, HoldScope } from '../../../../proto/nack-hold-types.ts';
 import { limits } from '../../../../proto/limits.ts';
+import type { HoldResult, HoldScope } from '../../../../proto/nack-hold-types.ts';
 import { workerName } from '../../../../proto/shared/diagnosis/worker-name.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import type { ChosenMessage } from '../../groups/order/delivery-lane.ts';

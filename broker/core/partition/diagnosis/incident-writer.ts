@@ -1,8 +1,8 @@
 import { incidentsFeatureLevel } from '../../../../proto/log/feature-level.ts';
 import { type IncidentChange, isSameIncident } from '../../groups/incident-records.ts';
+import type { InputOf } from '../input-and-effect-types.ts';
 import type { LeaderContext } from '../leader-context.ts';
 import { LeaderPart } from '../leader-part.ts';
-import type { InputOf } from '../input-and-effect-types.ts';
 import type { PublishHandler } from '../publish/publish-handler.ts';
 
 /** Appends changes to the records of incidents. They never wait: their writer tries again later. */

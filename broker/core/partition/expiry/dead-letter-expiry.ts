@@ -1,7 +1,7 @@
 import { Outcome } from '../../../../proto/log/protobuf-types.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
-import type { StateRow } from '../../groups/message-state-table.ts';
 import { deadKeptMs } from '../../groups/detect-tighter-retention.ts';
+import type { StateRow } from '../../groups/message-state-table.ts';
 import { LeaderPart } from '../leader-part.ts';
 import { settledEntry } from '../settle-entries.ts';
 

@@ -1,6 +1,6 @@
 import type { TopicStream } from '../../topics/topic-stream.ts';
-import { LeaderPart } from '../leader-part.ts';
 import type { InputOf } from '../input-and-effect-types.ts';
+import { LeaderPart } from '../leader-part.ts';
 
 const trimIntervalMs = 1_000;
 

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { HoldScope } from '../../../../proto/nack-hold-types.ts';
 import { limits } from '../../../../proto/limits.ts';
+import type { HoldScope } from '../../../../proto/nack-hold-types.ts';
 import type { LeaseGrant } from '../../dispatch/leases/lease.ts';
 import { expectWait, fair, holdKinds, keysOf, nack, ordered, queueOf } from '../test/hold-rig.ts';
 import { type OneQueueLeader, offsetsOf } from '../test/one-queue-leader.ts';

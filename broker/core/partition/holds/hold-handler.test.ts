@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { HoldScope } from '../../../../proto/nack-hold-types.ts';
 import { limits } from '../../../../proto/limits.ts';
+import type { HoldScope } from '../../../../proto/nack-hold-types.ts';
 import type { GroupOptions } from '../../groups/group-options.ts';
 import {
   expectWait,

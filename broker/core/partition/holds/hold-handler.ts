@@ -14,9 +14,9 @@ import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import type { OffsetRun } from '../../groups/offset-index.ts';
 import { halfwayToExpiry } from '../../postpone/due-times.ts';
 import type { DueMessages } from '../due-messages.ts';
+import type { InputOf } from '../input-and-effect-types.ts';
 import type { LeaderContext } from '../leader-context.ts';
 import { LeaderPart } from '../leader-part.ts';
-import type { InputOf } from '../input-and-effect-types.ts';
 import { type HeldMessage, HoldBypassScanner, searchEveryMs } from './hold-bypass-scanner.ts';
 
 /** The time until the next search, after a message has joined a hold. */

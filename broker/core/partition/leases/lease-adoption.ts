@@ -36,9 +36,9 @@ import { messageSize } from '../../groups/data-partition-state.ts';
 import type { OffsetRun } from '../../groups/offset-index.ts';
 import { runDispatcher } from '../dispatch-runner.ts';
 import type { GroupLocks } from '../group-locks.ts';
+import type { InputOf } from '../input-and-effect-types.ts';
 import type { LeaderContext } from '../leader-context.ts';
 import { LeaderPart } from '../leader-part.ts';
-import type { InputOf } from '../input-and-effect-types.ts';
 import { adoptLease } from './lease-handover.ts';
 
 /** The check of one request's tokens. */

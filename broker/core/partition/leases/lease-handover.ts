@@ -5,9 +5,9 @@ import {
 } from '../../../../proto/log/feature-level.ts';
 import type { GroupDispatcher } from '../../dispatch/group-dispatcher.ts';
 import type { Lease } from '../../dispatch/leases/lease.ts';
+import type { InputOf, PlannedLeaderChange } from '../input-and-effect-types.ts';
 import type { LeaderContext } from '../leader-context.ts';
 import { LeaderPart } from '../leader-part.ts';
-import type { InputOf, PlannedLeaderChange } from '../input-and-effect-types.ts';
 
 /** The most leases in one log entry when a leader passes its leases to its successor. */
 const sliceMax = 1_000;

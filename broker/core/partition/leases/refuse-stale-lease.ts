@@ -2,8 +2,8 @@ import type { GroupDispatcher } from '../../dispatch/group-dispatcher.ts';
 import { isSameLease } from '../../dispatch/leases/lease-nonce.ts';
 import type { LeaseClaim } from '../../dispatch/leases/lease-token.ts';
 import { lastTakenBackAttempt } from '../../groups/taken-back-messages.ts';
-import type { LeaderContext } from '../leader-context.ts';
 import type { SettleItem, SettleOutcome } from '../input-and-effect-types.ts';
+import type { LeaderContext } from '../leader-context.ts';
 
 const stale = { refused: 'stale_lease' } as const;
 

@@ -1,8 +1,8 @@
 import { limits } from '../../../../proto/limits.ts';
 import type { GroupDispatcher } from '../../dispatch/group-dispatcher.ts';
 import type { Lease } from '../../dispatch/leases/lease.ts';
-import type { LeaderContext } from '../leader-context.ts';
 import type { InputOf, SettleItem } from '../input-and-effect-types.ts';
+import type { LeaderContext } from '../leader-context.ts';
 import { returnedEntry } from '../settle-entries.ts';
 import { adoptLease } from './lease-handover.ts';
 

@@ -15,8 +15,6 @@ import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import { takenBackReason } from '../../groups/taken-back-messages.ts';
 import { isFailedAttempt } from '../diagnosis/traffic-stats.ts';
 import { runDispatcher } from '../dispatch-runner.ts';
-import type { LeaderContext } from '../leader-context.ts';
-import { LeaderPart } from '../leader-part.ts';
 import type {
   InputOf,
   SettleAction,
@@ -24,9 +22,11 @@ import type {
   SettleOutcome,
   TakeBackOutcome,
 } from '../input-and-effect-types.ts';
+import type { LeaderContext } from '../leader-context.ts';
+import { LeaderPart } from '../leader-part.ts';
 import { AckCollector, deadEntry, type FailedLease, returnedEntry } from '../settle-entries.ts';
-import { resumeLeases } from './resume-expired-leases.ts';
 import { refuseStaleLease } from './refuse-stale-lease.ts';
+import { resumeLeases } from './resume-expired-leases.ts';
 
 type ActionOf<K extends SettleAction['kind']> = Extract<SettleAction, { readonly kind: K }>;
 

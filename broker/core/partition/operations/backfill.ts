@@ -3,8 +3,8 @@ import { messageSize } from '../../groups/data-partition-state.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import { orderFieldsOf } from '../../groups/order/order-index.ts';
 import { skippableMessages } from '../../topics/skip-to-time-hint.ts';
-import { LeaderPart } from '../leader-part.ts';
 import type { InputOf } from '../input-and-effect-types.ts';
+import { LeaderPart } from '../leader-part.ts';
 
 /** The delay before a subscription's backfill is retried after a failed write. */
 const retryMs = 1_000;

@@ -2,8 +2,8 @@ import { Outcome } from '../../../../proto/log/protobuf-types.ts';
 import type { GroupDispatcher } from '../../dispatch/group-dispatcher.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import { isStaged } from '../../postpone/postponed-state-lookups.ts';
-import type { LeaderContext } from '../leader-context.ts';
 import type { InputOf, UnleasedState } from '../input-and-effect-types.ts';
+import type { LeaderContext } from '../leader-context.ts';
 import { settledEntry } from '../settle-entries.ts';
 
 /**

@@ -12,8 +12,8 @@ import type { DeliveryGroup, Seek } from '../../groups/delivery-group.ts';
 import { backlogStart, isSeekStalled } from '../../groups/group-seek.ts';
 import { orderFieldsOf } from '../../groups/order/order-index.ts';
 import { skippableMessages } from '../../topics/skip-to-time-hint.ts';
-import { LeaderPart } from '../leader-part.ts';
 import type { InputOf } from '../input-and-effect-types.ts';
+import { LeaderPart } from '../leader-part.ts';
 import { settledFieldsOf } from '../settle-entries.ts';
 
 /** The delay before a subscription's seek is retried after a failed write. */

@@ -5,13 +5,13 @@ import { messageSize } from '../../groups/data-partition-state.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import type { MessageAmount } from '../../groups/miscount-repair.ts';
 import type { OffsetRun } from '../../groups/offset-index.ts';
-import { LeaderPart } from '../leader-part.ts';
 import type {
   InputOf,
   OverQuota,
   PublishMessage,
   RefusedOutcome,
 } from '../input-and-effect-types.ts';
+import { LeaderPart } from '../leader-part.ts';
 import { settledEntry } from '../settle-entries.ts';
 import { type BacklogLimit, liveAmountReplacedBy } from './backlog-limits.ts';
 

@@ -2,8 +2,8 @@
 // names that original in `replaces`, and gives its publish time as `ttlFrom`. Like a deletion, a
 // correction locks its queue until it is committed.
 import type { IMessage } from '../../../../proto/log/protobuf-types.ts';
-import type { LeaderContext } from '../leader-context.ts';
 import type { PublishMessage, RefusedOutcome } from '../input-and-effect-types.ts';
+import type { LeaderContext } from '../leader-context.ts';
 
 const gone = (fact: string): RefusedOutcome => ({
   refused: 'message_gone',

@@ -12,9 +12,6 @@ import { isIndexed, orderFieldsOf } from '../../groups/order/order-index.ts';
 import { topicRefusal } from '../../routing/topic-filter.ts';
 import type { TrafficCounter } from '../diagnosis/traffic-counter.ts';
 import type { InboxOperations } from '../inbox-operations.ts';
-import type { LeaderContext } from '../leader-context.ts';
-import { LeaderPart } from '../leader-part.ts';
-import { limitRefusal, type OverflowHandler } from '../overflow/overflow-handler.ts';
 import type {
   AcceptedOutcome,
   InputOf,
@@ -24,6 +21,9 @@ import type {
   PublishOutcome,
   RefusedOutcome,
 } from '../input-and-effect-types.ts';
+import type { LeaderContext } from '../leader-context.ts';
+import { LeaderPart } from '../leader-part.ts';
+import { limitRefusal, type OverflowHandler } from '../overflow/overflow-handler.ts';
 import { decideCorrection, lockOriginal, mustCorrectLater } from './message-corrections.ts';
 import { refuseOverQuota } from './quota-check.ts';
 import { ReorderBuffer } from './reorder-buffer.ts';

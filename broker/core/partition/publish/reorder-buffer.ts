@@ -1,9 +1,9 @@
 import { limits } from '../../../../proto/limits.ts';
 import { sumOf } from '../../../../proto/shared/sum.ts';
 import type { ProducerSequences } from '../../dedup/producer-sequences.ts';
+import type { InputOf } from '../input-and-effect-types.ts';
 import type { LeaderContext } from '../leader-context.ts';
 import { LeaderPart } from '../leader-part.ts';
-import type { InputOf } from '../input-and-effect-types.ts';
 
 type Publish = InputOf<'publish'>;
 

@@ -1,8 +1,8 @@
 import type { IMessage } from '../../../../proto/log/protobuf-types.ts';
 import { hasCopyKey } from '../../dedup/keep-id-across-moves.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
-import type { LeaderContext } from '../leader-context.ts';
 import type { PublishMessage } from '../input-and-effect-types.ts';
+import type { LeaderContext } from '../leader-context.ts';
 import { type KnownHolder, mayReplace, type UniqueJobs } from './unique-jobs.ts';
 
 /** The facts of a job that only its entry has. */

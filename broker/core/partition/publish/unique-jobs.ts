@@ -7,8 +7,8 @@ import { messageSize } from '../../groups/data-partition-state.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import { historyStartOf } from '../../log/history-start.ts';
 import { scheduledAt } from '../../postpone/postponed-state-lookups.ts';
-import type { LeaderContext } from '../leader-context.ts';
 import type { PublishMessage, RefusedOutcome } from '../input-and-effect-types.ts';
+import type { LeaderContext } from '../leader-context.ts';
 
 /** A holder of an id. It has `dueAt` if this leader recorded it before its commit. */
 export type KnownHolder = Omit<UniqueIdHolder, 'from'> & { readonly dueAt?: number };

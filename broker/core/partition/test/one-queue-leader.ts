@@ -1,11 +1,11 @@
-import { Entry, type IRetry } from '../../../../proto/log/protobuf-types.ts';
 import { hashText } from '../../../../proto/log/partition-hash.ts';
+import { Entry, type IRetry } from '../../../../proto/log/protobuf-types.ts';
 import { jobOwnerOf } from '../../dedup/unique-job-ids.ts';
 import type { LeaseGrant } from '../../dispatch/leases/lease.ts';
 import { messageSize } from '../../groups/data-partition-state.ts';
 import { defaultGroupOptions, type GroupOptions } from '../../groups/group-options.ts';
-import type { PartitionLimits } from '../leader-context.ts';
 import type { PublishMessage, ReplyValue, SettleAction } from '../input-and-effect-types.ts';
+import type { PartitionLimits } from '../leader-context.ts';
 import { applyOne, TestLeader } from './test-leader.ts';
 
 const group = 1;

@@ -7,13 +7,13 @@ import type { OffsetBlock, OffsetRun } from '../../groups/offset-index.ts';
 import { PartitionLog } from '../../log/partition-log.ts';
 import { unpackOffsets } from '../../packed/offset-delta-codec.ts';
 import { matchRule } from '../../postpone/match-rule.ts';
-import type { PartitionLimits } from '../leader-context.ts';
 import type {
   EffectOf,
   PartitionEffect,
   PartitionInput,
   ReplyValue,
 } from '../input-and-effect-types.ts';
+import type { PartitionLimits } from '../leader-context.ts';
 import { PartitionLeader } from '../partition-leader.ts';
 
 type Request = PartitionInput extends infer I

@@ -25,8 +25,8 @@ import { apiExamples } from '../openapi/api-examples.ts';
 import type { RestRoute, RouteContext } from '../request-middleware.ts';
 import { countReserved, readWithinBudget, responseBytesMax } from '../reserve-response-memory.ts';
 import { consumerOf, type ReceiveCall, receive, settle } from '../send-receive-settle.ts';
-import { streamHeaders } from '../sse/event-format.ts';
 import type { StreamOptions } from '../sse/consumer-stream.ts';
+import { streamHeaders } from '../sse/event-format.ts';
 
 /**
  * The names with which each shared REST route is generated twice: for queues and for subscriptions.

@@ -9,8 +9,8 @@ import {
 import { EndedPoll, MessageStatus, MessageStatusQuery } from '../../../../proto/http/messages.ts';
 import { sumOf } from '../../../../proto/shared/sum.ts';
 import { BrokerError } from '../../../core/broker-error.ts';
-import { messageStatusJson } from '../bodies/message-json.ts';
 import { endJson, endsJson } from '../bodies/job-result-json.ts';
+import { messageStatusJson } from '../bodies/message-json.ts';
 import { MessageId, messageIdPattern, routeDefiner } from '../define-route.ts';
 import {
   pollWithinBudget,

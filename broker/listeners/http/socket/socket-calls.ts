@@ -19,7 +19,6 @@ import { readPackedBatch } from '../bodies/packed-batch.ts';
 import { parseAnyJson, parseSendBody, readBody, type Validate } from '../bodies/request-body.ts';
 import { GroupParams } from '../define-route.ts';
 import { checkRequestPart, reportFailure, toProblem } from '../error-responses.ts';
-import { countFailed } from '../settle-call-rate-limit.ts';
 import { recordFailure } from '../report-refusals.ts';
 import {
   bearerToken,
@@ -36,6 +35,7 @@ import {
   send,
   settle,
 } from '../send-receive-settle.ts';
+import { countFailed } from '../settle-call-rate-limit.ts';
 import { UnsentResponses } from '../unsent-responses.ts';
 import { AckBatcher } from './ack-batcher.ts';
 import { SocketMemory } from './socket-memory.ts';

@@ -4,13 +4,13 @@ import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type FrameHead, frameKinds } from '../../../../proto/calls/call-frames.ts';
+import { packedBatchType } from '../../../../proto/calls/packed-batch-media-types.ts';
+import { CallResponseReader } from '../../../../proto/calls/response-reader.ts';
 import {
   buildWebSocketFrame,
   callSocket,
   opcodes,
 } from '../../../../proto/calls/websocket-framing.ts';
-import { packedBatchType } from '../../../../proto/calls/packed-batch-media-types.ts';
-import { CallResponseReader } from '../../../../proto/calls/response-reader.ts';
 import { ReceiveRequest, SendMessages, SettleRequest } from '../../../../proto/http/messages.ts';
 import { type Chasqui, connect } from '../../../../tui/client/client.ts';
 import { type Body, messageOf, openSocket } from '../../../test/rig/network/open-socket.ts';

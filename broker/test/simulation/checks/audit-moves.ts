@@ -1,10 +1,10 @@
+import { toMessageUuid } from '../../../../proto/log/message-uuid.ts';
 import {
   Entry,
   type IEntry,
   type IMessage,
   Outcome,
 } from '../../../../proto/log/protobuf-types.ts';
-import { toMessageUuid } from '../../../../proto/log/message-uuid.ts';
 import { payloadOf } from '../models/naive-queue.ts';
 import type { AuditedCluster } from './audited.ts';
 

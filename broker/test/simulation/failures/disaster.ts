@@ -1,6 +1,6 @@
+import { RecoveryRefusal } from '../../../core/cluster/recovery/combine-store-reports.ts';
 import type { RecoveryPlan } from '../../../core/cluster/recovery/plan-recovery.ts';
 import { lostPartitions } from '../../../core/cluster/recovery/plan-recovery.ts';
-import { RecoveryRefusal } from '../../../core/cluster/recovery/combine-store-reports.ts';
 import { applyRecoveryPlan, prepareRecovery } from '../../../runtime/recovery/recover-cluster.ts';
 import { markAsBackup } from '../../../runtime/store/store-metadata.ts';
 import type { ModelCoordinator } from '../../replication/model-coordinator.ts';

@@ -1,5 +1,5 @@
-import { Entry, type IEntry } from '../../../../proto/log/protobuf-types.ts';
 import { partitionOfQueue, partitionsOfTopic } from '../../../../proto/log/partition-hash.ts';
+import { Entry, type IEntry } from '../../../../proto/log/protobuf-types.ts';
 
 interface NaiveStart {
   readonly earliest: boolean;

@@ -4,14 +4,14 @@
 
 import { groupOptions } from '../../../options.ts';
 import type { CauseAllowance } from '../cause-definition.ts';
-import { areFailuresAllowed, failedOrLostPercent } from './failed-attempts.ts';
-import type { GroupHealth } from './health-facts.ts';
 import {
   deliverableCounts,
   groupLatenessOf,
   unservedWait,
   waitingCount,
 } from './count-waiting-messages.ts';
+import { areFailuresAllowed, failedOrLostPercent } from './failed-attempts.ts';
+import type { GroupHealth } from './health-facts.ts';
 
 const hourMs = 3_600_000;
 /** The values that the advice offers. They are few, so that the advice rarely changes. */

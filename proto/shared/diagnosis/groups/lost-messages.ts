@@ -3,8 +3,6 @@
 import { sumOf } from '../../sum.ts';
 import { defineQueueCause } from '../cause-definition.ts';
 import { formatAge, formatCount } from '../format-text.ts';
-import { isLosingMessages } from './failed-attempts.ts';
-import { allowedFailures } from './finding-tolerances.ts';
 import {
   isMoving,
   unservedCounts,
@@ -13,6 +11,8 @@ import {
   waitingFacts,
   waitingText,
 } from './count-waiting-messages.ts';
+import { isLosingMessages } from './failed-attempts.ts';
+import { allowedFailures } from './finding-tolerances.ts';
 
 /** A leader forgets its counts of expired and dropped messages this long after the last one. */
 export const lossRememberedMs = 3_600_000;

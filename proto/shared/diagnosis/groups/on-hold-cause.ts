@@ -2,8 +2,8 @@
 
 import { defineQueueCause } from '../cause-definition.ts';
 import { formatAge, formatCount, instantOf, msOf } from '../format-text.ts';
-import { allowedWait } from './finding-tolerances.ts';
 import { waitsForJobs } from './count-waiting-messages.ts';
+import { allowedWait } from './finding-tolerances.ts';
 
 export const onHoldRow = defineQueueCause({
   cause: 'on_hold',

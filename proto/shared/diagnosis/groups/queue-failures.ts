@@ -22,6 +22,7 @@ import {
   splitFirstSentence,
   webhookStopText,
 } from '../format-text.ts';
+import { deliverableCounts, waitingFacts, waitingText } from './count-waiting-messages.ts';
 import {
   deadErrorOf,
   failedPercent,
@@ -37,7 +38,6 @@ import { allowedFailures } from './finding-tolerances.ts';
 import { changeFacts } from './load-changes.ts';
 import { allowedLosses } from './lost-messages.ts';
 import { adviseOnNotMoved, notMovedText } from './unmoved-dead-letter-advice.ts';
-import { deliverableCounts, waitingFacts, waitingText } from './count-waiting-messages.ts';
 
 /**
  * A time with a tenth of a second, because two times that differ by less than a second may stand

@@ -5,15 +5,6 @@
 import { type Advice, type CauseFacts, defineQueueCause } from '../cause-definition.ts';
 import type { HealthProblem } from '../cluster/node-problems.ts';
 import { formatAge, formatCount, formatRunTime } from '../format-text.ts';
-import { deliveryLimitOf, isDeliveryStopped } from './delivery-limits.ts';
-import { allowedWait, chosenWait } from './finding-tolerances.ts';
-import { isConsumed } from './health-facts.ts';
-import { changeLines } from './load-change-text.ts';
-import { changeFacts } from './load-changes.ts';
-import { expiringRow } from './lost-messages.ts';
-import { withPostponeOffer } from './postpone-advice.ts';
-import { fallingBehindRow, waitsForNodeRow } from './throughput-causes.ts';
-import { adviseOnLongLease, adviseOnNoConsumers, freeSlotsOf } from './wait-advice.ts';
 import {
   deliverableCounts,
   unservedCounts,
@@ -22,7 +13,16 @@ import {
   waitingText,
   waitsForJobs,
 } from './count-waiting-messages.ts';
+import { deliveryLimitOf, isDeliveryStopped } from './delivery-limits.ts';
+import { allowedWait, chosenWait } from './finding-tolerances.ts';
+import { isConsumed } from './health-facts.ts';
+import { changeLines } from './load-change-text.ts';
+import { changeFacts } from './load-changes.ts';
+import { expiringRow } from './lost-messages.ts';
 import { onHoldRow } from './on-hold-cause.ts';
+import { withPostponeOffer } from './postpone-advice.ts';
+import { fallingBehindRow, waitsForNodeRow } from './throughput-causes.ts';
+import { adviseOnLongLease, adviseOnNoConsumers, freeSlotsOf } from './wait-advice.ts';
 
 const deadlockMs = 5_000;
 

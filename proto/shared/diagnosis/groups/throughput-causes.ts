@@ -4,14 +4,6 @@
 import { defineQueueCause } from '../cause-definition.ts';
 import { checkNodesAdvice, healthProblemRowOf } from '../cluster/unhealthy-node-causes.ts';
 import { capitalized, formatAge, formatCount, formatRate } from '../format-text.ts';
-import { deliveryLimitOf } from './delivery-limits.ts';
-import { isLosingMessages } from './failed-attempts.ts';
-import { allowedWait } from './finding-tolerances.ts';
-import { type GroupHealth, hasConsumers, isConsumed, overdueMs } from './health-facts.ts';
-import { growingHolder } from './lease-count-growth.ts';
-import { changeLines } from './load-change-text.ts';
-import { changeFacts, changesIn } from './load-changes.ts';
-import { adviseOnWait, freeSlotsOf } from './wait-advice.ts';
 import {
   groupLatenessOf,
   hasBacklog,
@@ -21,6 +13,14 @@ import {
   waitingText,
   waitsForJobs,
 } from './count-waiting-messages.ts';
+import { deliveryLimitOf } from './delivery-limits.ts';
+import { isLosingMessages } from './failed-attempts.ts';
+import { allowedWait } from './finding-tolerances.ts';
+import { type GroupHealth, hasConsumers, isConsumed, overdueMs } from './health-facts.ts';
+import { growingHolder } from './lease-count-growth.ts';
+import { changeLines } from './load-change-text.ts';
+import { changeFacts, changesIn } from './load-changes.ts';
+import { adviseOnWait, freeSlotsOf } from './wait-advice.ts';
 
 const sendingMs = 5_000;
 

@@ -18,8 +18,8 @@ import type { GroupHealth } from './health-facts.ts';
 import { lostMessagesRow } from './lost-messages.ts';
 import { postponedRow } from './postponed-messages.ts';
 import { failureRows } from './queue-failures.ts';
-import { keepingUpRow } from './throughput-causes.ts';
 import { warningRows } from './queue-warnings.ts';
+import { keepingUpRow } from './throughput-causes.ts';
 
 export type { Reason, Severity };
 

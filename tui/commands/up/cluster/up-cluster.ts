@@ -8,8 +8,8 @@ import { refuseOtherClusterStore } from '../../serve/prepare-local-cluster-store
 import { logStartupText } from '../../serve/startup-text.ts';
 import { canOpenScreen } from '../../shell/shell.ts';
 import type { ScreenFlags } from '../../ui/open-screen.ts';
-import { localContextFor, saveLocalContext } from '../local-context.ts';
 import { isNodeReady, readNodeFile } from '../find-local-node.ts';
+import { localContextFor, saveLocalContext } from '../local-context.ts';
 import { openLocalScreen } from '../up-with-ui.ts';
 import { attachOrClaim, type RunningCluster } from './attach-cluster.ts';
 import { ClusterClaim, type ServingCluster } from './cluster-file.ts';

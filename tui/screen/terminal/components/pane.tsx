@@ -1,8 +1,8 @@
 import { Box, type BoxProps } from 'ink';
 import { use } from 'react';
 import type { DrawnPane } from '../../draw-frame.ts';
-import { toAscii } from '../ascii.ts';
 import { borderLabel, insideOf } from '../areas-and-borders.ts';
+import { toAscii } from '../ascii.ts';
 import { type Line, lineWidth } from '../styled-line.ts';
 import type { TerminalStyle } from '../terminal-style.ts';
 import { styleChange, styleOf } from '../theme.ts';

@@ -2,8 +2,8 @@ import { stripVTControlCharacters } from 'node:util';
 import { renderToString } from 'ink';
 import type { Picture } from '../../draw-frame.ts';
 import type { TerminalStyle } from '../terminal-style.ts';
-import { ScreenLayout } from './screen-layout.tsx';
 import { TerminalStyleContext } from './row.tsx';
+import { ScreenLayout } from './screen-layout.tsx';
 
 /** Draws a picture without a terminal. The text has Ink's escape sequences. */
 export const renderStyledText = (picture: Picture, terminalStyle: TerminalStyle): string =>

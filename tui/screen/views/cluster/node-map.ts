@@ -30,8 +30,8 @@ import {
   isStandalone,
   troubleOf,
 } from './partition-health.ts';
-import { moveLines } from './partition-moves.ts';
 import type { PartitionPane } from './partition-list-pane.ts';
+import { moveLines } from './partition-moves.ts';
 
 /**
  * The signs of the cells, in the order of the legend. They also differ without colours, and in

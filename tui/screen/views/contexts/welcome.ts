@@ -6,8 +6,8 @@ import {
   verifyBrokerAddress,
 } from '../../../commands/command-form-registry.ts';
 import { hasErrorCode } from '../../../operations/has-error-code.ts';
-import { omitUndefined } from '../../../operations/omit-undefined.ts';
 import { listContexts } from '../../../operations/list-saved-contexts.ts';
+import { omitUndefined } from '../../../operations/omit-undefined.ts';
 import type { CommandTarget } from '../../../text/suggested-commands.ts';
 import { errorText } from '../../broker-connection.ts';
 import { formField, openForm } from '../../dialogs/form.ts';

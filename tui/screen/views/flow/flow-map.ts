@@ -21,7 +21,6 @@ import { type Line, paragraph, span } from '../../terminal/styled-line.ts';
 import { chartPane } from '../queues/chart-pane.ts';
 import { groupActions, nounOf } from '../queues/queues-and-subscriptions.ts';
 import { nounLabels, type ResourceNoun, showResource } from '../resource-page.ts';
-import { hasDeadBranch, namesText, receiverLabel, sendersOf } from './edges-and-labels.ts';
 import {
   byUrgency,
   chooseLanes,
@@ -33,6 +32,7 @@ import {
   troublesOf,
   urgencyOf,
 } from './choose-shown-resources.ts';
+import { hasDeadBranch, namesText, receiverLabel, sendersOf } from './edges-and-labels.ts';
 import { headingRowsFor, laneRowsFor, mapRowsFor, widthsAt } from './map-layout.ts';
 import { type CursorStop, type DrawnLane, MapRenderer, type MapScene } from './map-renderer.ts';
 import { readLaneClients } from './producers-and-consumers.ts';

@@ -1,8 +1,8 @@
 // The positions of the map's rows and columns. The size and the names decide them, and no live
 // value does.
 import { clamp, type Size } from '../../terminal/areas-and-borders.ts';
-import { webhookText } from './edges-and-labels.ts';
 import type { Lane } from './choose-shown-resources.ts';
+import { webhookText } from './edges-and-labels.ts';
 
 /** The columns from `left` up to, but without, `right`. */
 export type ColumnRange = readonly [left: number, right: number];

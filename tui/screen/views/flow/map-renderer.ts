@@ -12,6 +12,7 @@ import {
 import { textWidth, truncateName } from '../../terminal/text-width.ts';
 import type { StyleToken } from '../../terminal/theme.ts';
 import type { ListedGroup } from '../queues/queues-and-subscriptions.ts';
+import { everyTopic, type Lane } from './choose-shown-resources.ts';
 import {
   backlogLine,
   deadLetterLabel,
@@ -26,7 +27,6 @@ import {
   troublesByEdge,
   wireToken,
 } from './edges-and-labels.ts';
-import { everyTopic, type Lane } from './choose-shown-resources.ts';
 import { type ColumnRange, columnsOf } from './map-layout.ts';
 import type { LaneClients } from './producers-and-consumers.ts';
 

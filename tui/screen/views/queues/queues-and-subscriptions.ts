@@ -25,8 +25,8 @@ import {
   advisedRetry,
   optionsText,
 } from '../../diagnosis/advised-actions.ts';
-import { readComparedReasons } from '../../diagnosis/poll-message-comparison.ts';
 import { incidentsAction, lastIncidentLines } from '../../diagnosis/past-incidents.ts';
+import { readComparedReasons } from '../../diagnosis/poll-message-comparison.ts';
 import { refusalLines } from '../../diagnosis/refused-client-lines.ts';
 import {
   harmlessStyle,
@@ -46,7 +46,6 @@ import {
   zeroSign,
 } from '../../lists/columns.ts';
 import { List } from '../../lists/list.ts';
-import { askToConsume } from '../../messages/live-consume-page.ts';
 import {
   GroupBrowser,
   receiveAction,
@@ -54,6 +53,7 @@ import {
   watchActions,
 } from '../../messages/group-browser.ts';
 import { heldLeasesOf } from '../../messages/held-leases.ts';
+import { askToConsume } from '../../messages/live-consume-page.ts';
 import { delayedCount, type GroupName, groupClient } from '../../messages/message-model.ts';
 import {
   postponeAction,

@@ -8,8 +8,8 @@ import {
   timingText,
 } from '../../../text/schedule-text.ts';
 import { countCell, nameColumn } from '../../lists/columns.ts';
-import { detailsPage } from '../../lists/list-with-details-page.ts';
 import type { ListSpec } from '../../lists/list.ts';
+import { detailsPage } from '../../lists/list-with-details-page.ts';
 import type { ScreenAction } from '../../page.ts';
 import { commandAction } from '../../run-command-form.ts';
 import type { Screen, ScreenView } from '../../screen.ts';

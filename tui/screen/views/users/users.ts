@@ -5,9 +5,9 @@ import { commaCountText, shortDurationText } from '../../../text/number-text.ts'
 import { isQuotaFull, quotaBreakdownLines, quotaUsageText } from '../../../text/quota-text.ts';
 import type { PollCall, PollFetch } from '../../data-poller.ts';
 import { type ListColumn, nameColumn, plainTable } from '../../lists/columns.ts';
-import { detailsPage } from '../../lists/list-with-details-page.ts';
 import { fetchAllPages } from '../../lists/fetch-all-pages.ts';
 import type { ListSpec } from '../../lists/list.ts';
+import { detailsPage } from '../../lists/list-with-details-page.ts';
 import type { Pane, ScreenAction } from '../../page.ts';
 import { type CommandUse, commandAction } from '../../run-command-form.ts';
 import type { Screen, ScreenView } from '../../screen.ts';

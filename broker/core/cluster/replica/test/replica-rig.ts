@@ -1,5 +1,5 @@
-import { emptyLog, PartitionLog, type StoredLog } from '../../../log/partition-log.ts';
 import type { RowBatch } from '../../../log/columnar-entry-batch.ts';
+import { emptyLog, PartitionLog, type StoredLog } from '../../../log/partition-log.ts';
 import type { StateMachine } from '../../../log/state-machine.ts';
 import type { PartitionRecord } from '../partition-record.ts';
 import type { Hello, PeerMessage } from '../peer-message.ts';

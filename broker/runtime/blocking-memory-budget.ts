@@ -110,8 +110,8 @@ export class BlockingMemoryBudget extends MemoryBudget {
 }
 
 /**
- * The reserved memory of one call in a `BlockingMemoryBudget`. Disposing gives it back, and ends the
- * counting.
+ * The reserved memory of one call in a `BlockingMemoryBudget`. Disposing gives it back, and ends
+ * the counting.
  */
 export class Reservation implements MemoryReservation, Disposable {
   /** Called when the call begins to wait for capacity. */

@@ -69,7 +69,7 @@ test('an import that the table allows is not found', () => {
   assert.equal(
     importsOf(
       'broker/listeners/http/app.ts',
-      `import type { Router } from '../../router/router.ts';`,
+      `import type { Router } from '../../router/router-interface.ts';`,
     ),
     [],
   );
@@ -86,8 +86,10 @@ test('the way of an import matters: dynamic or erased only where the table says 
     1,
   );
   assert.is(
-    importsOf('broker/listeners/http/app.ts', `import { Router } from '../../router/router.ts';`)
-      .length,
+    importsOf(
+      'broker/listeners/http/app.ts',
+      `import { Router } from '../../router/router-interface.ts';`,
+    ).length,
     1,
   );
   assert.is(importsOf('somewhere/else.ts', '').length, 1);
@@ -121,7 +123,7 @@ test('commands and screen reach the SDK only through its entries, and the screen
   ]) {
     assert.is(refused(path, 'client/client.ts') + refused(path, 'client/internal.ts'), 0, path);
     assert.is(refused(path, 'client/transport/timers.ts'), 1, path);
-    assert.is(importsOf(path, `await import('../../client/receive/worker.ts');`).length, 1, path);
+    assert.is(importsOf(path, `await import('../../client/worker/worker.ts');`).length, 1, path);
   }
   assert.is(refused('tui/screen/lists/x.ts', 'commands/command-form-registry.ts'), 0);
   assert.is(refused('tui/screen/lists/x.ts', 'commands/queues/queue-commands.ts'), 1);

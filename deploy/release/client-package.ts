@@ -44,7 +44,10 @@ export async function packClient(work: string, file: string): Promise<void> {
     for (const module of importedModules('.d.ts')) {
       writeFile(join(directory, format, `${module}.d.ts`), standaloneTypes(module));
     }
-    cpSync('dist/deploy/release/schema-types.d.ts', join(directory, format, 'schema-types.d.ts'));
+    cpSync(
+      'dist/deploy/release/typebox-type-stubs.d.ts',
+      join(directory, format, 'schema-types.d.ts'),
+    );
   }
   writeFile(join(directory, 'cjs/package.json'), toJson({ type: 'commonjs' }));
   writeFile(join(directory, 'package.json'), toJson(clientManifest()));

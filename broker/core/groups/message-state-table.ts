@@ -13,7 +13,7 @@ export interface StateRowDetails {
    * failure, or the offset of the entry that made a postponed message ready. Otherwise 0.
    */
   readonly at: number;
-  /** Whether a scheduled or requeued message is postponed (postponed-messages.ts). */
+  /** Whether a scheduled or requeued message is postponed (postponed-state-lookups.ts). */
   readonly isPostponed?: boolean;
   /** The id of the rule under which the message waits, or has waited. Absent stands for 0. */
   readonly ruleId?: number;

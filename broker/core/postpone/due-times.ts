@@ -9,8 +9,8 @@ export const postponedShare = 0.5;
 const slotShare = 0.9;
 
 /**
- * The middle between now and a message's expiry. Unlike the half life (`limits/worker-requested-holds.ts`), it
- * counts from now, so an old message can still wait.
+ * The middle between now and a message's expiry. Unlike the half life
+ * (`limits/worker-requested-holds.ts`), it counts from now, so an old message can still wait.
  */
 export const halfwayToExpiry = (deadline: number, now: number): number =>
   Math.floor(now + (deadline - now) * postponedShare);

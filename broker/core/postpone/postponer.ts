@@ -75,8 +75,8 @@ class RunningRule {
  * 2. Staging (`postponed-message-stager.ts`). A postponed message is a scheduled one with a flag,
  *    and only an entry can bring it back. No receive should wait for that, so the next few hundred
  *    are staged.
- * 3. The gate (`postpone/staged-delivery-gate.ts`) lets a staged message through if the conditions are
- *    met.
+ * 3. The gate (`postpone/staged-delivery-gate.ts`) lets a staged message through if the conditions
+ *    are met.
  *
  * A match also has a due time, so that it does not expire (`overdue-messages.ts`). A timed rule
  * needs only that time, and so does a rule from below feature level 9 (`due-times.ts`).

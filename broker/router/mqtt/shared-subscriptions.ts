@@ -14,9 +14,9 @@
 //              #, a/#, b/#         Bob: not a/#            this topic, now
 //
 // 1. **Collecting.** The subscription has *routes*: its filter for the public topics, and further
-//    filters for the private topics of its members (`shared-subscription-permissions.ts`). A member adds
-//    its routes when it subscribes. A route goes when no member that three checks in a row have
-//    found may read it. One check could miss a member of another node between two polls
+//    filters for the private topics of its members (`shared-subscription-permissions.ts`). A member
+//    adds its routes when it subscribes. A route goes when no member that three checks in a row
+//    have found may read it. One check could miss a member of another node between two polls
 //    (`share-group-lifecycle.ts`).
 // 2. **Leasing.** Each receive names the routes that its member may not read. The leader skips the
 //    messages that only those routes match, and reads ahead for this member

@@ -273,7 +273,7 @@ export const featureMutants: readonly Mutant[] = [
   {
     name: 'permissions: a webhook outlives the permission of the user who set it',
     find: 'if (setBy === undefined)',
-    file: 'delegations',
+    file: 'run-as-permissions',
     replace: 'if (setBy === undefined || now > 0)',
     killer: { test: 'webhooks/url-setter-permissions.gate' },
   },

@@ -29,7 +29,7 @@ export const logRollbackMutants: readonly Mutant[] = [
     name: 'going back: an old handle resumes the expired lease of a new message',
     find: 'isSameLease(expired.lease, claim)',
     replace: 'expired.lease.leaderEpoch === claim.leaderEpoch',
-    killer: { test: 'resume-leases' },
+    killer: { test: 'resume-expired-leases' },
   },
   {
     name: 'going back: a waiting sender gets the result of a new message',

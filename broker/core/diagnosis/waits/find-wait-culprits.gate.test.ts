@@ -21,7 +21,7 @@ import { type SimulatedQueue, simulate, start } from '../test/simulated-queue.ts
 import { questionOf } from './wait-sample.ts';
 
 const runs = Number(process.env.RUNS ?? 10);
-const repeat = `To repeat it: SEED=${process.env.SEED ?? 1} RUNS=${runs} npm test -- compare-waits`;
+const repeat = `To repeat it: SEED=${process.env.SEED ?? 1} RUNS=${runs} npm test -- find-wait-culprits`;
 /** The smallest backlog that gets the early warning, and twice the default lease. */
 const backlogMin = 10;
 const heldMs = 60_000;

@@ -1,4 +1,5 @@
-// Lets messages pass the holds that workers have asked for (`limits/worker-requested-holds.ts`), and ends these.
+// Lets messages pass the holds that workers have asked for (`limits/worker-requested-holds.ts`),
+// and ends these.
 //
 // A hold must not make a message expire. Every second, a search lists the messages that pass it
 // (`hold-bypass-scanner.ts`), and delivery picks from that list (`limits/hold-bypass-picker.ts`). A

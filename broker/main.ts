@@ -31,7 +31,7 @@ import {
 } from './runtime/store/data-directory.ts';
 import { outageText } from './runtime/store/disk-space-monitor.ts';
 import { type MaintenanceSettings, maintenanceDefaults } from './runtime/store/maintenance.ts';
-import type { StoreGuard } from './runtime/store/store-guard.ts';
+import type { StoreIdentityGuard } from './runtime/store/store-guard.ts';
 import { afterOn, machineClock, withinTime } from './runtime/time/clock.ts';
 import { CredentialExpiryMonitor } from './runtime/time/credential-expiry-monitor.ts';
 import { followMachineClock } from './runtime/time/follow-machine-clock.ts';
@@ -310,7 +310,7 @@ function startWatches(
 
 /** Records a store failure for the next start. It has a timeout, because the disk may hang. */
 function recordFailure(
-  guard: StoreGuard | undefined,
+  guard: StoreIdentityGuard | undefined,
   clock: NodeClock,
   error: unknown,
 ): Promise<unknown> {
@@ -328,7 +328,7 @@ interface Tools {
     GrpcPeerOptions,
     'clusterId' | 'timelineId' | 'freeBytes' | 'reach' | 'health'
   >;
-  readonly guard: StoreGuard | undefined;
+  readonly guard: StoreIdentityGuard | undefined;
   readonly statusServer: StartupStatusServer;
   readonly certificates: CertificateRenewal;
 }

@@ -3,7 +3,7 @@ import { accessKeyIdOf, tokenIdIn } from '../../proto/shared/text/access-key-id.
 import { BrokerError } from '../core/broker-error.ts';
 import { endsWithKey } from '../core/catalog/catalog-record.ts';
 import { type AccessClaims, derivedKey, keyIdInUse } from './access-tokens.ts';
-import type { AuthEnvironment, CatalogWriter } from './auth-environment.ts';
+import type { AuthDependencies, CatalogWriter } from './auth-environment.ts';
 import type { Identity } from './authenticated-user.ts';
 import { mustNotBeExpired } from './check-token-expiry.ts';
 
@@ -34,7 +34,7 @@ export function accessKeyOf(catalog: CatalogWriter, tokenId: string): AccessKey 
 
 /** Finds the secrets of access keys, for protocols in which clients sign their requests. */
 export class AccessKeys {
-  readonly #env: AuthEnvironment;
+  readonly #env: AuthDependencies;
   readonly #identify: (claims: AccessClaims) => Identity;
   /**
    * The keys by the catalog's record of their token. A replacement of the signing key removes these
@@ -42,7 +42,7 @@ export class AccessKeys {
    */
   readonly #known = new WeakMap<object, FoundAccessKey>();
 
-  constructor(env: AuthEnvironment, identify: (claims: AccessClaims) => Identity) {
+  constructor(env: AuthDependencies, identify: (claims: AccessClaims) => Identity) {
     this.#env = env;
     this.#identify = identify;
   }

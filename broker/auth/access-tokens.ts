@@ -10,7 +10,7 @@ import { createSigner, createVerifier } from 'fast-jwt';
 import { loginDetails } from '../../proto/error-catalogue.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { SigningKeyRecord } from '../core/catalog/catalog-record.ts';
-import type { AuthEnvironment, CatalogWriter } from './auth-environment.ts';
+import type { AuthDependencies, CatalogWriter } from './auth-environment.ts';
 import { mustNotBeExpired } from './check-token-expiry.ts';
 
 /**
@@ -83,7 +83,7 @@ export function hashSecret(secret: string): Uint8Array {
  * header names.
  */
 export class AccessTokens {
-  readonly #env: AuthEnvironment;
+  readonly #env: AuthDependencies;
   readonly #signers = new Map<string, (payload: object) => string>();
   readonly #verifiers = new Map<string, (token: string) => Payload>();
   /**
@@ -92,7 +92,7 @@ export class AccessTokens {
    */
   readonly #verified = new Map<string, Payload>();
 
-  constructor(env: AuthEnvironment) {
+  constructor(env: AuthDependencies) {
     this.#env = env;
   }
 
@@ -298,7 +298,7 @@ const signingAlgorithm = 'EdDSA';
  * one.
  */
 export async function createSigningKey(
-  { catalog, clock, random }: AuthEnvironment,
+  { catalog, clock, random }: AuthDependencies,
   replaces?: string,
 ): Promise<void> {
   const { privateKey, publicKey } = generateKeyPairSync('ed25519');

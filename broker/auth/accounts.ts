@@ -6,7 +6,7 @@ import { BrokerError } from '../core/broker-error.ts';
 import type { UserRecord } from '../core/catalog/catalog-record.ts';
 import type { CatalogState } from '../core/catalog/catalog-state.ts';
 import { withDefaultRefusal } from '../core/catalog/quotas.ts';
-import { type AuthEnvironment, randomText } from './auth-environment.ts';
+import { type AuthDependencies, randomText } from './auth-environment.ts';
 import type { KeyedMutex } from './keyed-mutex.ts';
 import { KeyedRateLimiter, networkOf, type RateAllowance } from './keyed-rate-limiter.ts';
 import { fitsPasswordLimits, type PasswordHasher } from './password-hasher.ts';
@@ -35,7 +35,7 @@ const ignoredPassword =
 const reservedNames: ReadonlySet<string> = new Set(['me', localAdmin]);
 
 interface AccountDependencies {
-  readonly env: AuthEnvironment;
+  readonly env: AuthDependencies;
   readonly hasher: PasswordHasher;
   readonly steadyClock: { now(): number };
   /**

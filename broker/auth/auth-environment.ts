@@ -24,7 +24,7 @@ export interface CatalogWriter {
 }
 
 /** The dependencies of auth. Tests replace the catalog, the clock and the random bytes. */
-export interface AuthEnvironment {
+export interface AuthDependencies {
   readonly catalog: CatalogWriter;
   readonly clock: Pick<Clock, 'now' | 'steady'> & Partial<Pick<Clock, 'earliest'>>;
   readonly after: After;
@@ -39,5 +39,5 @@ export interface AuthLog {
 }
 
 /** A random id or secret. It never begins with `-`, which a command would take for an option. */
-export const randomText = ({ random }: AuthEnvironment, bytes: number): string =>
+export const randomText = ({ random }: AuthDependencies, bytes: number): string =>
   Buffer.from(random(bytes)).toString('base64url').replace(/^-/, '_');

@@ -1,6 +1,6 @@
 import { loginDetails } from '../../proto/error-catalogue.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import type { AuthEnvironment } from './auth-environment.ts';
+import type { AuthDependencies } from './auth-environment.ts';
 
 /**
  * Returns the error for a token that has expired or may have, and undefined while it is valid.
@@ -10,7 +10,7 @@ import type { AuthEnvironment } from './auth-environment.ts';
  * client for good, so the error is one that clients retry.
  */
 export function expiryRefusal(
-  clock: AuthEnvironment['clock'],
+  clock: AuthDependencies['clock'],
   expiresAt: number,
   expired = () => new BrokerError('token_expired'),
 ): BrokerError | undefined {

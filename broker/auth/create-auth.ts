@@ -29,7 +29,7 @@ import {
   type PasswordAttempt as PasswordCredentials,
 } from './accounts.ts';
 import {
-  type AuthEnvironment,
+  type AuthDependencies,
   type AuthLog,
   type CatalogWriter,
   randomText,
@@ -78,7 +78,7 @@ export type { LoggedInConnection };
 
 export interface AuthOptions {
   readonly catalog: CatalogWriter;
-  readonly clock: AuthEnvironment['clock'];
+  readonly clock: AuthDependencies['clock'];
   /** `open`: anyone may register. `closed`: only admins create users. */
   readonly registration: 'open' | 'closed';
   /** Calls per second that one user may make at this node. Default: no limit. */
@@ -117,7 +117,7 @@ export class NodeAuth implements Auth {
   readonly feedTickets: FeedTickets;
   readonly devices: DevicePasswordChecker;
   readonly #tokenUsageTracker: TokenDependencyTracker;
-  readonly #env: AuthEnvironment;
+  readonly #env: AuthDependencies;
   readonly #registration: AuthOptions['registration'];
   readonly #tokens: AccessTokens;
   readonly #live: LiveSessions;

@@ -3,7 +3,7 @@ import { BrokerError } from '../core/broker-error.ts';
 import type { UserRecord } from '../core/catalog/catalog-record.ts';
 import { claimedTokenId, isToken } from './access-tokens.ts';
 import type { Accounts, PasswordAttempt } from './accounts.ts';
-import type { AuthEnvironment } from './auth-environment.ts';
+import type { AuthDependencies } from './auth-environment.ts';
 import { KeyedMutex } from './keyed-mutex.ts';
 import { networkOf } from './keyed-rate-limiter.ts';
 
@@ -19,7 +19,7 @@ const verdictsMax = 200_000;
  * of their own instead of being refused, and each password is hashed only once.
  */
 export class DevicePasswordChecker {
-  readonly #env: AuthEnvironment;
+  readonly #env: AuthDependencies;
   readonly #accounts: Accounts;
   #key: Uint8Array | undefined;
   /**
@@ -31,7 +31,7 @@ export class DevicePasswordChecker {
   readonly #mutex = new KeyedMutex();
   #checks = 0;
 
-  constructor(env: AuthEnvironment, accounts: Accounts) {
+  constructor(env: AuthDependencies, accounts: Accounts) {
     this.#env = env;
     this.#accounts = accounts;
   }

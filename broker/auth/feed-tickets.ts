@@ -3,7 +3,7 @@ import { limits } from '../../proto/limits.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { FeedOf } from '../router/feed/feed-types.ts';
 import { type AccessClaims, derivedKey, keyIdInUse, keyReplacedError } from './access-tokens.ts';
-import type { AuthEnvironment } from './auth-environment.ts';
+import type { AuthDependencies } from './auth-environment.ts';
 import type { Identity } from './authenticated-user.ts';
 import { mustNotBeExpired } from './check-token-expiry.ts';
 import { isUnrecorded, passwordFingerprintOf } from './live-sessions.ts';
@@ -24,11 +24,11 @@ const tagBytes = 16;
  * stored, so any node accepts it, also after a restart.
  */
 export class FeedTickets {
-  readonly #env: AuthEnvironment;
+  readonly #env: AuthDependencies;
   readonly #identify: (claims: AccessClaims) => Identity;
 
   /** @param identify returns the holder of these claims, and throws if the session has ended. */
-  constructor(env: AuthEnvironment, identify: (claims: AccessClaims) => Identity) {
+  constructor(env: AuthDependencies, identify: (claims: AccessClaims) => Identity) {
     this.#env = env;
     this.#identify = identify;
   }

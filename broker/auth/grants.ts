@@ -26,7 +26,7 @@ import { revocationOf } from '../core/catalog/validate-entry.ts';
 import type { ListNames, Page } from '../router/lists/list-types.ts';
 import { pageByName } from '../router/lists/page-by-name.ts';
 import { deletedUserError } from './accounts.ts';
-import type { AuthEnvironment } from './auth-environment.ts';
+import type { AuthDependencies } from './auth-environment.ts';
 
 export interface GrantView extends AccessGrant {
   readonly username: string;
@@ -44,9 +44,9 @@ interface ListGrants extends Omit<ListNames, 'owner' | 'prefix'> {
  * Lists, gives and revokes grants: a user's extra permissions to queues, topics and subscriptions.
  */
 export class Grants {
-  readonly #env: AuthEnvironment;
+  readonly #env: AuthDependencies;
 
-  constructor(env: AuthEnvironment) {
+  constructor(env: AuthDependencies) {
     this.#env = env;
   }
 

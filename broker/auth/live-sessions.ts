@@ -4,7 +4,7 @@ import { limits } from '../../proto/limits.ts';
 import { HighChurnMap } from '../../proto/shared/high-churn-map.ts';
 import type { UserRecord } from '../core/catalog/catalog-record.ts';
 import { type AccessClaims, isKeyReplaced, keyIdInUse } from './access-tokens.ts';
-import type { AuthEnvironment } from './auth-environment.ts';
+import type { AuthDependencies } from './auth-environment.ts';
 import type { Identity } from './authenticated-user.ts';
 
 const unrecordedPrefix = 'unrecorded.';
@@ -42,7 +42,7 @@ interface EndListener {
  * token expires, or when its user is disabled, changes the password or logs out at this node.
  */
 export class LiveSessions {
-  readonly #env: AuthEnvironment;
+  readonly #env: AuthDependencies;
   readonly #listeners = new HighChurnMap<string, HighChurnMap<EndListener, true>>();
   /**
    * Logged-out sessions that the catalog never stored: session id → expiry time of the access
@@ -53,7 +53,7 @@ export class LiveSessions {
   /** The reason and the user of each recently ended session, by session id, oldest first. */
   readonly #reasons = new Map<string, { reason: string; user: string | undefined }>();
 
-  constructor(env: AuthEnvironment) {
+  constructor(env: AuthDependencies) {
     this.#env = env;
   }
 

@@ -6,7 +6,7 @@ import type { CatalogState } from '../core/catalog/catalog-state.ts';
 import { clientsOf } from '../core/catalog/user-deletion.ts';
 import { sleepOn } from '../runtime/time/clock.ts';
 import { allowedSkewMs } from '../runtime/time/compare-clocks.ts';
-import type { AuthEnvironment } from './auth-environment.ts';
+import type { AuthDependencies } from './auth-environment.ts';
 import {
   definitionsDependingOn,
   definitionsSetUpBy,
@@ -35,7 +35,7 @@ const deletedAt = new WeakMap<UserRecord, number>();
 
 /** Deletes a user who owns nothing. The name stays reserved. `by` is the admin who does it. */
 export async function removeUser(
-  env: AuthEnvironment,
+  env: AuthDependencies,
   user: UserRecord,
   by: string,
   endClient: EndClient,
@@ -86,7 +86,7 @@ export async function removeUser(
  * Makes the name of a deleted user free. Nothing may still name the user, because a new user would
  * inherit it.
  */
-export async function freeUserName(env: AuthEnvironment, user: UserRecord): Promise<void> {
+export async function freeUserName(env: AuthDependencies, user: UserRecord): Promise<void> {
   const { id, name, deleted } = user;
   if (!deleted) {
     throw new BrokerError('user_exists', {
@@ -114,7 +114,7 @@ export function definitionsOwnedBy(catalog: CatalogState, user: string): Definit
   );
 }
 
-function mustOwnNothing({ catalog }: AuthEnvironment, name: string): void {
+function mustOwnNothing({ catalog }: AuthDependencies, name: string): void {
   const owned = definitionsOwnedBy(catalog.state, name);
   if (owned.length === 0) {
     return;

@@ -1,17 +1,17 @@
 import { tokenIdIn } from '../../proto/shared/text/access-key-id.ts';
 import type { RefusedUser } from '../core/catalog/catalog-record.ts';
 import { type AccessClaims, type AccessTokens, claimedTokenId } from './access-tokens.ts';
-import type { AuthEnvironment } from './auth-environment.ts';
+import type { AuthDependencies } from './auth-environment.ts';
 
 /**
  * Finds the user of a refused token by its id or its signature. Neither can be guessed. The results
  * are for diagnosis, and must give no access.
  */
 export class TokenOwnerLookup {
-  readonly #env: AuthEnvironment;
+  readonly #env: AuthDependencies;
   readonly #tokens: AccessTokens;
 
-  constructor(env: AuthEnvironment, tokens: AccessTokens) {
+  constructor(env: AuthDependencies, tokens: AccessTokens) {
     this.#env = env;
     this.#tokens = tokens;
   }

@@ -15,7 +15,7 @@ import type { RefusalRecorder } from './diagnosis/refused-program-tracker.ts';
 import type { EventsView } from './events/gather-events.ts';
 import type { FeedMessage, FeedQuery, FeedView, LatestQuery } from './feed/feed-types.ts';
 import type { GroupCalls, SubscriptionCalls } from './groups/group-types.ts';
-import type { QueueDefinitionReader } from './groups/queue-definition-reader.ts';
+import type { GroupDefinitionLookup } from './groups/queue-definition-reader.ts';
 import type { SqsDeliveryRules } from './groups/sqs-delivery-rules.ts';
 import type {
   ListPage,
@@ -49,7 +49,7 @@ import type { TopicCalls } from './topics/topic-types.ts';
 export interface Router {
   readonly queues: GroupCalls;
   readonly queueDefinitions: Pick<
-    QueueDefinitionReader,
+    GroupDefinitionLookup,
     'get' | 'findKind' | 'list' | 'takesDeadTtl'
   >;
   readonly sqsDeliveries: Pick<SqsDeliveryRules, 'ackEnded' | 'returnLetters'>;

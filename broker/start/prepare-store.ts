@@ -2,7 +2,7 @@ import { openStorage } from '../../storage-adapters/open-storage.ts';
 import type { StorageAdapter } from '../../storage-adapters/storage-adapter.ts';
 import { readStorageId } from '../admin/open-stopped-store.ts';
 import { outageText } from '../runtime/store/disk-space-monitor.ts';
-import { StoreGuard } from '../runtime/store/store-guard.ts';
+import { StoreIdentityGuard } from '../runtime/store/store-guard.ts';
 import type { ClusterSettings } from './cluster-settings-types.ts';
 import type { StartupStatusServer } from './startup-status-server.ts';
 import { type StartDependencies, standBy } from './wait-as-standby.ts';
@@ -74,10 +74,10 @@ function createStore(
 async function admitStore(
   settings: StoreSettings,
   { log }: StoreDependencies,
-): Promise<StoreGuard> {
+): Promise<StoreIdentityGuard> {
   const isAlone = settings.cluster === undefined;
   const accepted = settings.acceptStorage;
-  const guard = new StoreGuard({ ...settings, isAlone, accepted, log, readStorageId });
+  const guard = new StoreIdentityGuard({ ...settings, isAlone, accepted, log, readStorageId });
   await guard.admit();
   return guard;
 }

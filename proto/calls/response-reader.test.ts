@@ -1,12 +1,12 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { CallResponseReader } from './response-reader.ts';
+import { SocketResponseReader } from './response-reader.ts';
 import { FrameError } from './websocket-framing.ts';
 
 /** Passes `body` in parts of `partBytes`, through a buffer that is overwritten after each. */
-function read(body: Buffer, partBytes: number, isPacked = true): CallResponseReader {
-  const reader = new CallResponseReader(isPacked);
+function read(body: Buffer, partBytes: number, isPacked = true): SocketResponseReader {
+  const reader = new SocketResponseReader(isPacked);
   for (let at = 0; at < body.length; at += partBytes) {
     const reused = Buffer.from(body.subarray(at, at + partBytes));
     reader.add(reused);
@@ -50,7 +50,7 @@ test('the refusal of a receive and a response with line feeds are joined as they
 
 test('a large payload takes its own size in new memory while it arrives, and no more', () => {
   const body = pack([Buffer.alloc(4_000_000)]);
-  const reader = new CallResponseReader(true);
+  const reader = new SocketResponseReader(true);
   const before = process.memoryUsage().arrayBuffers;
 
   for (let at = 0; at < body.length; at += 16_384) {

@@ -15,7 +15,7 @@ const lineFeed = 10;
  * each `payload` is a size in bytes. The payloads follow that line, one after the other. So their
  * total size is known before they arrive, and each byte is copied only once.
  */
-export class CallResponseReader {
+export class SocketResponseReader {
   /** The number of parts so far. */
   parts = 0;
   readonly #isPacked: boolean;

@@ -25,7 +25,7 @@ import { MessageExpiry } from './expiry/message-expiry.ts';
 import { TopicRetention } from './expiry/topic-retention.ts';
 import { FeedNotifier } from './feed-notifier.ts';
 import type { LockQueueName } from './group-locks.ts';
-import { HoldHandler } from './holds/hold-handler.ts';
+import { HoldBypassHandler } from './holds/hold-handler.ts';
 import { InboxOperations } from './inbox-operations.ts';
 import type {
   InputOf,
@@ -64,7 +64,7 @@ function createParts(
   const seeking = new SeekHandler(leader);
   const dueMessages = new DueMessages(leader);
   const staging = new Stager(leader, dueMessages);
-  const holding = new HoldHandler(leader, dueMessages);
+  const holding = new HoldBypassHandler(leader, dueMessages);
   const deadExpiry = new DeadLetterExpiry(leader);
   const counting = new TrafficCounter(leader, holding, deadExpiry);
   const publishing = new PublishHandler(leader, overflow, inboxes, counting);

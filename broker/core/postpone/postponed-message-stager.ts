@@ -8,7 +8,7 @@ import { canAwaitSlot, halfwayToExpiry } from './due-times.ts';
 import { overdueMessages } from './overdue-messages.ts';
 import { followsTtl } from './postpone-rule.ts';
 import { postponedAt, ruleById, waitingUnder } from './postponed-state-lookups.ts';
-import type { RuleConditions } from './rule-conditions.ts';
+import type { RuleDeliveryLimiter } from './rule-conditions.ts';
 import { AdmissionGate, stagedAhead } from './staged-delivery-gate.ts';
 
 /** The staged messages of a group beyond which only those are added that a consumer waits for. */
@@ -143,9 +143,9 @@ export class Stager extends LeaderPart {
     }
 
     const leases = this.leader.dispatchers.get(group.id)?.leases;
-    const countOf = (conditions: RuleConditions) =>
+    const countOf = (conditions: RuleDeliveryLimiter) =>
       Math.min(conditions.allowance(leases, now), waitingUnder(group, leases, conditions.rule.id));
-    const oldestOf = ({ rule }: RuleConditions) =>
+    const oldestOf = ({ rule }: RuleDeliveryLimiter) =>
       [group.returned, group.scheduled].flatMap((set) =>
         set.oldestOfRule(rule.id, 1, (offset) => !leases?.has(offset)),
       );
@@ -192,7 +192,7 @@ export class Stager extends LeaderPart {
   }
 
   /** Stages the next matches of a rule, if a consumer waits for one or half of them have left. */
-  #stage(watched: Watched, conditions: RuleConditions): void {
+  #stage(watched: Watched, conditions: RuleDeliveryLimiter): void {
     const { group, gate } = watched;
     const { rule, lacking, stageAfter } = conditions;
     if ((lacking.length === 0 && stageAfter > 0) || group.scheduled.countOfRule(rule.id) === 0) {

@@ -9,7 +9,7 @@ import type { PostponeRule } from './postpone-rule.ts';
 const othersPerMatch = 9;
 
 /** The conditions of a rule of postponement in one partition, and what its leader has delivered. */
-export class RuleConditions {
+export class RuleDeliveryLimiter {
   readonly rule: PostponeRule;
   readonly window = new RateWindow();
   /** The deliveries of matches after which further ones are staged. */

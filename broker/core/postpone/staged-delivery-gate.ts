@@ -4,7 +4,7 @@ import type { ChoiceContext, ChosenMessage } from '../groups/order/delivery-lane
 import { takeFirst } from '../take-first.ts';
 import { hasConditions } from './postpone-rule.ts';
 import { isStaged } from './postponed-state-lookups.ts';
-import { RuleConditions } from './rule-conditions.ts';
+import { RuleDeliveryLimiter } from './rule-conditions.ts';
 import { WorkerThroughput } from './worker-throughput.ts';
 
 /** The number of matches that are staged ahead of their delivery. */
@@ -12,7 +12,7 @@ export const stagedAhead = 500;
 
 /** A match that may be delivered, with its turn in the lane of its rule. */
 interface Admission extends ChosenMessage {
-  readonly conditions: RuleConditions;
+  readonly conditions: RuleDeliveryLimiter;
 }
 
 /** One pick of messages for the waiting consumers. */
@@ -31,7 +31,7 @@ export interface GateRequest extends Pick<ChoiceContext, 'isTaken' | 'passesOver
  */
 export class AdmissionGate {
   /** The conditions of the present rule and of the earlier ones. */
-  rules: readonly RuleConditions[] = [];
+  rules: readonly RuleDeliveryLimiter[] = [];
   readonly throughput = new WorkerThroughput();
   readonly #group: DeliveryGroup;
   /** The admissions for the last pick, by offset. */
@@ -45,7 +45,7 @@ export class AdmissionGate {
   rulesChanged(): void {
     this.rules = this.#group.rules.filter(hasConditions).map((rule) => {
       const known = this.rules.find((conditions) => conditions.rule.offset === rule.offset);
-      return known ?? new RuleConditions(rule);
+      return known ?? new RuleDeliveryLimiter(rule);
     });
   }
 
@@ -127,7 +127,7 @@ export class AdmissionGate {
     return [...ordered, ...this.#plainUnstaged(ruleId, stagedAhead - staged.length)];
   }
 
-  #admitOf(conditions: RuleConditions, count: number, request: GateRequest): void {
+  #admitOf(conditions: RuleDeliveryLimiter, count: number, request: GateRequest): void {
     const { isTaken, passesOver, capacityOf } = request;
     const { id } = conditions.rule;
     const order = this.#group.index?.order;

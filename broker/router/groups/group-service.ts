@@ -72,7 +72,7 @@ const releaseRetryMs = 50;
 const releaseTimeoutMs = 3_000;
 
 /** The calls that queues and subscriptions have in common. */
-export class GroupService implements GroupCalls {
+export class GroupMessageService implements GroupCalls {
   readonly matches: SearchMatchService;
   readonly #catalog: CatalogService;
   readonly #kind: GroupKind;

@@ -27,7 +27,7 @@ export interface QueueDefinition extends Pick<QueueView, 'name' | 'id' | 'create
  * Reads queues and subscriptions from this node's catalog. It calls no partition, so it may run for
  * every message.
  */
-export class QueueDefinitionReader {
+export class GroupDefinitionLookup {
   readonly #catalog: CatalogService;
   readonly #views = new WeakMap<GroupRecord, QueueDefinition>();
 

@@ -24,7 +24,7 @@ import { changeOptions } from '../option-changes.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
 import type { AutomaticTopics } from '../topics/automatic-topics.ts';
 import { type GroupPatch, toGroupOptions, withCheckedTargets } from './group-options.ts';
-import { GroupService, optionsUpdate } from './group-service.ts';
+import { GroupMessageService, optionsUpdate } from './group-service.ts';
 import type { SeekResult, SubscriptionCalls } from './group-types.ts';
 
 const kind = 'subscription';
@@ -32,7 +32,7 @@ const kind = 'subscription';
 /** The fields that only the subscription behind a `$share` filter has. */
 export type ShareFields = Pick<SubscriptionRecord, 'maker' | 'routes'>;
 
-export class SubscriptionService extends GroupService implements SubscriptionCalls {
+export class SubscriptionService extends GroupMessageService implements SubscriptionCalls {
   readonly #catalog: CatalogService;
   readonly #automatic: AutomaticTopics;
 

@@ -5,7 +5,7 @@ import {
 import { sumOf } from '../../../proto/shared/sum.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import { SymptomTracker } from '../diagnosis/client-symptom-tracker.ts';
-import { type Device, KnownDevices } from './known-devices.ts';
+import { type Device, DeviceLoginHistory } from './known-devices.ts';
 
 const lifetimes = {
   logins: { minMs: 60_000, maxMs: 3_600_000 },
@@ -20,7 +20,7 @@ export type DropReport = Readonly<Record<'user' | 'sentence', string>>;
 
 /** Remembers the problems of this node's MQTT clients that outlive a connection. */
 export class DeviceProblemTracker {
-  readonly known: KnownDevices;
+  readonly known: DeviceLoginHistory;
   /** The refused CONNECT packets of known devices. */
   readonly logins: SymptomTracker;
   /** The refused publishes. A client with MQTT 3 or QoS 0 never learns of them. */
@@ -34,7 +34,7 @@ export class DeviceProblemTracker {
   constructor(catalog: CatalogService) {
     const { runtime } = catalog;
     this.#catalog = catalog;
-    this.known = new KnownDevices(catalog);
+    this.known = new DeviceLoginHistory(catalog);
     this.logins = new SymptomTracker('device_logins_fail', runtime, lifetimes.logins);
     this.drops = new SymptomTracker('dropped_publishes', runtime, lifetimes.drops);
     this.takeovers = new SymptomTracker('client_id_shared', runtime, lifetimes.takeovers);

@@ -29,7 +29,7 @@ function remember(map: Map<string, string>, key: string, value: string): void {
  * Tells the devices that have logged in before from strangers. Only a successful login adds to its
  * memory. Its results are for diagnosis, and must give no access.
  */
-export class KnownDevices {
+export class DeviceLoginHistory {
   readonly #source: { readonly state: CatalogState };
   readonly #usersByCredential = new Map<string, string>();
   readonly #hostsByName = new Map<string, string>();

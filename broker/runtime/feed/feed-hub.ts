@@ -6,7 +6,7 @@ import { FilterTrie, filterBytes } from '../../core/routing/filter-trie.ts';
 import { formatLevels, type Levels } from '../../core/routing/topic-filter.ts';
 import type { Clock } from '../time/clock.ts';
 import { FeedBuffer, type FeedSubject, feedEntry, gapMarker } from './feed-buffer.ts';
-import { FeedMemory } from './feed-memory.ts';
+import { FeedMemoryLimiter } from './feed-memory.ts';
 
 /** How often the hub looks for feeds without readers. */
 const sweepMs = 1_000;
@@ -28,7 +28,7 @@ export class FeedHub {
   readonly #byFilter = new Map<string, FeedBuffer>();
   readonly #filters = new FilterTrie<FeedBuffer>();
   readonly #budget: MemoryBudget;
-  readonly #messages: FeedMemory;
+  readonly #messages: FeedMemoryLimiter;
   #sweepAt = 0;
 
   constructor(
@@ -38,7 +38,7 @@ export class FeedHub {
   ) {
     this.#clock = clock;
     this.#budget = memory.openFeeds;
-    this.#messages = new FeedMemory(memory.feeds);
+    this.#messages = new FeedMemoryLimiter(memory.feeds);
     this.#notifyPartitions = notifyPartitions;
   }
 

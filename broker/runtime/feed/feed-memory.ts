@@ -6,7 +6,7 @@ import type { FeedBuffer, FeedEntry } from './feed-buffer.ts';
  * the most lose their oldest messages, which readers have most likely fetched. The time for this
  * does not depend on the number of feeds or users.
  */
-export class FeedMemory {
+export class FeedMemoryLimiter {
   readonly #budget: MemoryBudget;
   readonly #arrivals = new Map<string, Arrivals>();
   /** The users who have messages, by the `sizeClassOf` their bytes. */

@@ -4,7 +4,10 @@ import {
   isDelayedBy,
   type NodeProblem,
 } from '../../../proto/shared/diagnosis/cluster/node-problems.ts';
-import { OutageDetector, type PeerHealth } from '../../core/cluster/node-health/outage-detector.ts';
+import {
+  type PeerHealth,
+  StallAndFlapDetector,
+} from '../../core/cluster/node-health/outage-detector.ts';
 import { StoreMonitor } from '../../core/cluster/node-health/store-monitor.ts';
 import type { PartitionRecord } from '../../core/cluster/replica/partition-record.ts';
 import type { BaseNodeOptions } from '../membership/join-cluster.ts';
@@ -40,7 +43,7 @@ export class NodeHealth {
   readonly #node: WatchedNode;
   readonly #tools: HealthDependencies;
   readonly #checkIntervalMs: number;
-  readonly #outages: OutageDetector;
+  readonly #outages: StallAndFlapDetector;
   readonly #store = new StoreMonitor();
   /** The functions that end the waits of `unlessStoreHangs`. */
   readonly #readers = new Set<(nothing: undefined) => void>();
@@ -52,7 +55,11 @@ export class NodeHealth {
     this.#node = node;
     this.#tools = tools;
     this.#checkIntervalMs = tools.cluster === undefined ? restMs : checkIntervalMs;
-    this.#outages = new OutageDetector(tools.name, this.#checkIntervalMs, tools.clock.steady());
+    this.#outages = new StallAndFlapDetector(
+      tools.name,
+      this.#checkIntervalMs,
+      tools.clock.steady(),
+    );
   }
 
   /**

@@ -7,7 +7,7 @@ import { StorageError } from '../../../storage-adapters/storage-adapter.ts';
 import { type NodeSettings, startNode } from '../../main.ts';
 import { withTemporaryDirectory } from '../../test/rig/temporary-directory.ts';
 import { testNodeSettings } from '../../test/rig/with-node.ts';
-import { StoreGuard, StoreRefusal } from './store-guard.ts';
+import { StoreIdentityGuard, StoreRefusal } from './store-guard.ts';
 
 interface Start {
   /** The cluster id found in the store. */
@@ -26,7 +26,7 @@ async function start(
   { cluster = 'mine', isAlone = true, accepted, store }: Start = {},
 ) {
   const file = join(data, 'chasqui.db');
-  const guard = new StoreGuard({
+  const guard = new StoreIdentityGuard({
     data,
     store: store ?? `sqlite:${file}`,
     isAlone,
@@ -117,7 +117,7 @@ test('a disk that fails while the node begins to serve is remembered, whichever 
     ['failed', 'served'],
   ]) {
     await withTemporaryDirectory(async (data) => {
-      const guard = new StoreGuard({
+      const guard = new StoreIdentityGuard({
         data,
         store: 'postgres://db/x',
         isAlone: true,

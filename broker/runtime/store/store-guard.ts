@@ -53,7 +53,7 @@ export class StoreRefusal extends Error {
  * failure is only recorded, in case the coordinator forgets it. Every node refuses a store that its
  * directory has left for a copy.
  */
-export class StoreGuard {
+export class StoreIdentityGuard {
   readonly #options: StoreGuardOptions;
   readonly #location: string;
   /** The content of `store.json` at the start, whichever store it is about. */

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import { decodeCallFrame, encodeCallFrame, frameKinds } from '../../../proto/calls/call-frames.ts';
-import { CallResponseReader } from '../../../proto/calls/response-reader.ts';
+import { SocketResponseReader } from '../../../proto/calls/response-reader.ts';
 import {
   buildWebSocketFrame,
   callSocket,
@@ -84,7 +84,7 @@ export class CallSocket {
   #isRetired = false;
   #isSweepDue = false;
   /** The response whose parts are arriving. */
-  #arriving: CallResponseReader | undefined;
+  #arriving: SocketResponseReader | undefined;
   /** A settle's frame that waits for the next frame of this tick. */
   #held: Buffer | undefined;
 
@@ -411,8 +411,8 @@ export class CallSocket {
     }
   }
 
-  #addPart(id: number, part: Buffer): CallResponseReader {
-    this.#arriving ??= new CallResponseReader(
+  #addPart(id: number, part: Buffer): SocketResponseReader {
+    this.#arriving ??= new SocketResponseReader(
       this.#calls.get(id)?.attempt?.call.kind === 'receive',
     );
     this.#arriving.add(part);
@@ -439,7 +439,7 @@ export class CallSocket {
   }
 }
 
-function parseResult({ kind }: MessageCall, response: CallResponseReader): unknown {
+function parseResult({ kind }: MessageCall, response: SocketResponseReader): unknown {
   if (kind === 'receive') {
     return { messages: response.deliveries() };
   }

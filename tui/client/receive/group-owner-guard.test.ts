@@ -5,7 +5,7 @@ import { withNode } from '../../../broker/test/rig/with-node.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { type Chasqui, connect } from '../client.ts';
 import { rejection } from '../test/rejection.ts';
-import { GroupOwnerGuard } from './group-owner-guard.ts';
+import { RecreatedGroupGuard } from './group-owner-guard.ts';
 
 const withTwoUsers = (body: (ana: Chasqui, ben: Chasqui) => Promise<void>) =>
   withNode({}, async ({ address: nodes, token }) => {
@@ -53,7 +53,7 @@ test("a loop stops at another user's subscription of its name", () =>
   }));
 
 test('a new queue is neither accepted nor refused while no node says who owns it', async () => {
-  const guard = new GroupOwnerGuard({ id: 7, owner: 'ana' }, () =>
+  const guard = new RecreatedGroupGuard({ id: 7, owner: 'ana' }, () =>
     Promise.reject(new ChasquiError('catalog_unavailable')),
   );
   assert.is(await guard.accept('1.8.0'), false);
@@ -62,7 +62,7 @@ test('a new queue is neither accepted nor refused while no node says who owns it
 
 test('a new queue is not accepted on the word of a node that still describes the old one', async () => {
   const old = { id: 7, owner: 'ana' };
-  const guard = new GroupOwnerGuard(old, async () => old);
+  const guard = new RecreatedGroupGuard(old, async () => old);
 
   assert.is(await guard.accept('1.8.0'), false);
   assert.is(guard.knows('1.8.0'), false);

@@ -13,7 +13,7 @@ const groupOfLease = (lease: string): string | undefined => /^\d+\.(\d+)\./.exec
  * Keeps a consumer from the queue or subscription that another user has created under its name. A
  * consumer that waits learns of the deletion, but a busy one asks by name again later.
  */
-export class GroupOwnerGuard {
+export class RecreatedGroupGuard {
   readonly #owner: string;
   readonly #find: () => Promise<GroupIdentity>;
   readonly #notFound: 'queue_not_found' | 'subscription_not_found';

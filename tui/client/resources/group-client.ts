@@ -21,7 +21,7 @@ import { limits } from '../../../proto/limits.ts';
 import type { Reason } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import type { Incident } from '../../../proto/shared/diagnosis/incidents/incident-types.ts';
 import type { ReceiveOptions } from '../receive/fetcher.ts';
-import { type GroupIdentity, GroupOwnerGuard } from '../receive/group-owner-guard.ts';
+import { type GroupIdentity, RecreatedGroupGuard } from '../receive/group-owner-guard.ts';
 import type { PayloadValidator } from '../receive/payload-schema.ts';
 import { Prefetcher } from '../receive/prefetcher.ts';
 import { ReceiveLoop } from '../receive/receive-loop.ts';
@@ -475,7 +475,7 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
     const { backoff, timeoutMs, wasServed } = this.#receiving;
     const check = this.#check;
     const admit = check && ((received: ReceivedMessage[]) => check.keepFitting(received, options));
-    const guard = new GroupOwnerGuard(group, () => Groups.definition(this.#groups, this.name));
+    const guard = new RecreatedGroupGuard(group, () => Groups.definition(this.#groups, this.name));
     return new Prefetcher(this.name, messages, settler, {
       ...options,
       signal,

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { healthProblemsOf } from '../../../../proto/shared/diagnosis/cluster/node-problems.ts';
-import { type Heartbeat, OutageDetector } from './outage-detector.ts';
+import { type Heartbeat, StallAndFlapDetector } from './outage-detector.ts';
 
 const checkMs = 100;
 const silentMs = 1_800;
@@ -24,7 +24,9 @@ class World {
   isServing = true;
   /** Whether the nodes are short of CPU during their stalls, and not frozen. */
   isBusy = false;
-  readonly watches = new Map(names.map((name) => [name, new OutageDetector(name, checkMs, 0)]));
+  readonly watches = new Map(
+    names.map((name) => [name, new StallAndFlapDetector(name, checkMs, 0)]),
+  );
   /** All sicknesses that any node has ever known. */
   readonly accused = new Set<string>();
   readonly #heartbeats = new Map(names.map((name) => [name, new Map<string, Heartbeat>()]));
@@ -43,7 +45,7 @@ class World {
   }
 
   restart(name: string): void {
-    this.watches.set(name, new OutageDetector(name, checkMs, this.now));
+    this.watches.set(name, new StallAndFlapDetector(name, checkMs, this.now));
   }
 
   sicknessesAt(name: string): string[] {

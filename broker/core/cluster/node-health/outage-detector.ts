@@ -54,7 +54,7 @@ interface Peer extends Heartbeat {
  * outage is judged when it is over. The link is at fault only if the processes at both ends ran all
  * the time, which their heartbeats show.
  */
-export class OutageDetector {
+export class StallAndFlapDetector {
   readonly #self: string;
   readonly #checkMs: number;
   readonly #stalls = new RepeatedOutages();

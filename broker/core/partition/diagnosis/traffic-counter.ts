@@ -8,7 +8,7 @@ import {
 import { RateMeter } from '../../dispatch/rate-meter.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import type { DeadLetterExpiry } from '../expiry/dead-letter-expiry.ts';
-import type { HoldHandler } from '../holds/hold-handler.ts';
+import type { HoldBypassHandler } from '../holds/hold-handler.ts';
 import type { LeaderContext } from '../leader-context.ts';
 import { LeaderPart } from '../leader-part.ts';
 import { TrafficStats } from './traffic-stats.ts';
@@ -31,10 +31,14 @@ export class TrafficCounter extends LeaderPart {
     duplicates: 0,
   };
   readonly activity = new TrafficStats();
-  readonly #holding: HoldHandler;
+  readonly #holding: HoldBypassHandler;
   readonly #deadLetterExpiry: DeadLetterExpiry;
 
-  constructor(leader: LeaderContext, holding: HoldHandler, deadLetterExpiry: DeadLetterExpiry) {
+  constructor(
+    leader: LeaderContext,
+    holding: HoldBypassHandler,
+    deadLetterExpiry: DeadLetterExpiry,
+  ) {
     super(leader);
     this.#holding = holding;
     this.#deadLetterExpiry = deadLetterExpiry;

@@ -31,7 +31,7 @@ const retryMsMin = 1_000;
 
 const never = Number.POSITIVE_INFINITY;
 
-export class HoldHandler extends LeaderPart {
+export class HoldBypassHandler extends LeaderPart {
   readonly #due: DueMessages;
   #searches = new WeakMap<Hold, HoldBypassScanner>();
   /** The receivers of the running scans, by group id. */

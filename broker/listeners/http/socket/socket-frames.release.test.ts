@@ -5,7 +5,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type FrameHead, frameKinds } from '../../../../proto/calls/call-frames.ts';
 import { packedBatchType } from '../../../../proto/calls/packed-batch-media-types.ts';
-import { CallResponseReader } from '../../../../proto/calls/response-reader.ts';
+import { SocketResponseReader } from '../../../../proto/calls/response-reader.ts';
 import {
   buildWebSocketFrame,
   callSocket,
@@ -100,7 +100,7 @@ const variantsOf = ({ properties }: { properties: object }, valid: object): obje
   );
 
 function unpackDeliveries(body: Buffer) {
-  const reader = new CallResponseReader(true);
+  const reader = new SocketResponseReader(true);
   reader.add(body);
   return reader.deliveries();
 }

@@ -31,7 +31,7 @@ import {
 } from './runtime/store/data-directory.ts';
 import { outageText } from './runtime/store/disk-space-monitor.ts';
 import { type MaintenanceSettings, maintenanceDefaults } from './runtime/store/maintenance.ts';
-import type { StoreIdentityGuard } from './runtime/store/store-guard.ts';
+import type { StoreIdentityGuard } from './runtime/store/store-identity-guard.ts';
 import { afterOn, machineClock, withinTime } from './runtime/time/clock.ts';
 import { CredentialExpiryMonitor } from './runtime/time/credential-expiry-monitor.ts';
 import { followMachineClock } from './runtime/time/follow-machine-clock.ts';
@@ -44,7 +44,7 @@ import { failureTimers } from './start/failure-detection-timers.ts';
 import { stderrOutput } from './start/log-output.ts';
 import { maintainAdminToken, openAuth, removeExpiredSessions } from './start/open-auth.ts';
 import { findListener, openListeners } from './start/open-listeners.ts';
-import { prepareStore, type StoreSettings } from './start/prepare-store.ts';
+import { prepareStore, type StoreSettings } from './start/create-guarded-store.ts';
 import { readPeerTls, readSettingFiles } from './start/read-credential-files.ts';
 import { releaseStartMemory } from './start/release-start-memory.ts';
 import { StartupStatusServer } from './start/startup-status-server.ts';

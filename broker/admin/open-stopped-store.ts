@@ -3,7 +3,7 @@ import { openStorage } from '../../storage-adapters/open-storage.ts';
 import { invalid } from '../../storage-adapters/partition-rules.ts';
 import type { StorageAdapter, StorageIdentity } from '../../storage-adapters/storage-adapter.ts';
 import { readStoredCluster } from '../runtime/membership/stored-cluster.ts';
-import { findMove, lastStoreUnless, otherStoreOf } from '../runtime/store/store-guard.ts';
+import { findMove, lastStoreUnless, otherStoreOf } from '../runtime/store/store-identity-guard.ts';
 import { heldReplicasOf, markAsRolledBack } from '../runtime/store/store-metadata.ts';
 
 type StoreUse<T> = (storage: StorageAdapter, identity: StorageIdentity) => Promise<T>;

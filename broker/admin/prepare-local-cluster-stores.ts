@@ -7,7 +7,7 @@ import {
 import { serverOf } from '../../storage-adapters/open-storage.ts';
 import { StorageError } from '../../storage-adapters/storage-adapter.ts';
 import { readStoredCluster } from '../runtime/membership/stored-cluster.ts';
-import { lastStoreUnless, StoreRefusal } from '../runtime/store/store-guard.ts';
+import { lastStoreUnless, StoreRefusal } from '../runtime/store/store-identity-guard.ts';
 import { readStoreFile } from '../runtime/store/store-record-file.ts';
 import { readStoppedStore } from './open-stopped-store.ts';
 

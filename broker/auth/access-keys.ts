@@ -3,7 +3,7 @@ import { accessKeyIdOf, tokenIdIn } from '../../proto/shared/text/access-key-id.
 import { BrokerError } from '../core/broker-error.ts';
 import { endsWithKey } from '../core/catalog/catalog-record.ts';
 import { type AccessClaims, derivedKey, keyIdInUse } from './access-tokens.ts';
-import type { AuthDependencies, CatalogWriter } from './auth-environment.ts';
+import type { AuthDependencies, CatalogWriter } from './auth-dependencies.ts';
 import type { Identity } from './authenticated-user.ts';
 import { mustNotBeExpired } from './check-token-expiry.ts';
 

@@ -10,7 +10,7 @@ import { createSigner, createVerifier } from 'fast-jwt';
 import { loginDetails } from '../../proto/error-catalogue.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { SigningKeyRecord } from '../core/catalog/catalog-record.ts';
-import type { AuthDependencies, CatalogWriter } from './auth-environment.ts';
+import type { AuthDependencies, CatalogWriter } from './auth-dependencies.ts';
 import { mustNotBeExpired } from './check-token-expiry.ts';
 
 /**

@@ -6,7 +6,7 @@ import { BrokerError } from '../core/broker-error.ts';
 import type { UserRecord } from '../core/catalog/catalog-record.ts';
 import type { CatalogState } from '../core/catalog/catalog-state.ts';
 import { withDefaultRefusal } from '../core/catalog/quotas.ts';
-import { type AuthDependencies, randomText } from './auth-environment.ts';
+import { type AuthDependencies, randomText } from './auth-dependencies.ts';
 import type { KeyedMutex } from './keyed-mutex.ts';
 import { KeyedRateLimiter, networkOf, type RateAllowance } from './keyed-rate-limiter.ts';
 import { fitsPasswordLimits, type PasswordHasher } from './password-hasher.ts';

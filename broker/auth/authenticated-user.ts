@@ -1,7 +1,7 @@
 import type { AccessGrant, Actor } from '../core/catalog/access/authorize.ts';
 import type { SessionRecord } from '../core/catalog/catalog-record.ts';
 import { type AccessClaims, isKeyReplaced } from './access-tokens.ts';
-import type { CatalogWriter } from './auth-environment.ts';
+import type { CatalogWriter } from './auth-dependencies.ts';
 import type { UncountedCall } from './heartbeat-rate-limit.ts';
 
 /** The holder of a valid access token. */

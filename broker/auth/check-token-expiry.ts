@@ -1,6 +1,6 @@
 import { loginDetails } from '../../proto/error-catalogue.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import type { AuthDependencies } from './auth-environment.ts';
+import type { AuthDependencies } from './auth-dependencies.ts';
 
 /**
  * Returns the error for a token that has expired or may have, and undefined while it is valid.

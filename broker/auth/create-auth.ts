@@ -33,7 +33,7 @@ import {
   type AuthLog,
   type CatalogWriter,
   randomText,
-} from './auth-environment.ts';
+} from './auth-dependencies.ts';
 import type {
   AlteredUser,
   Auth,

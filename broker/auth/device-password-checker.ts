@@ -3,7 +3,7 @@ import { BrokerError } from '../core/broker-error.ts';
 import type { UserRecord } from '../core/catalog/catalog-record.ts';
 import { claimedTokenId, isToken } from './access-tokens.ts';
 import type { Accounts, PasswordAttempt } from './accounts.ts';
-import type { AuthDependencies } from './auth-environment.ts';
+import type { AuthDependencies } from './auth-dependencies.ts';
 import { KeyedMutex } from './keyed-mutex.ts';
 import { networkOf } from './keyed-rate-limiter.ts';
 

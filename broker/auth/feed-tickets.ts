@@ -3,7 +3,7 @@ import { limits } from '../../proto/limits.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { FeedOf } from '../router/feed/feed-types.ts';
 import { type AccessClaims, derivedKey, keyIdInUse, keyReplacedError } from './access-tokens.ts';
-import type { AuthDependencies } from './auth-environment.ts';
+import type { AuthDependencies } from './auth-dependencies.ts';
 import type { Identity } from './authenticated-user.ts';
 import { mustNotBeExpired } from './check-token-expiry.ts';
 import { isUnrecorded, passwordFingerprintOf } from './live-sessions.ts';

@@ -26,7 +26,7 @@ import { revocationOf } from '../core/catalog/validate-entry.ts';
 import type { ListNames, Page } from '../router/lists/list-types.ts';
 import { pageByName } from '../router/lists/page-by-name.ts';
 import { deletedUserError } from './accounts.ts';
-import type { AuthDependencies } from './auth-environment.ts';
+import type { AuthDependencies } from './auth-dependencies.ts';
 
 export interface GrantView extends AccessGrant {
   readonly username: string;

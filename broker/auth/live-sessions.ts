@@ -4,7 +4,7 @@ import { limits } from '../../proto/limits.ts';
 import { HighChurnMap } from '../../proto/shared/high-churn-map.ts';
 import type { UserRecord } from '../core/catalog/catalog-record.ts';
 import { type AccessClaims, isKeyReplaced, keyIdInUse } from './access-tokens.ts';
-import type { AuthDependencies } from './auth-environment.ts';
+import type { AuthDependencies } from './auth-dependencies.ts';
 import type { Identity } from './authenticated-user.ts';
 
 const unrecordedPrefix = 'unrecorded.';

@@ -3,10 +3,10 @@ import { userRemovalFeatureLevel } from '../../proto/log/feature-level.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { DefinitionRecord, UserRecord } from '../core/catalog/catalog-record.ts';
 import type { CatalogState } from '../core/catalog/catalog-state.ts';
-import { clientsOf } from '../core/catalog/user-deletion.ts';
+import { clientsOf } from '../core/catalog/user-deletion-rules.ts';
 import { sleepOn } from '../runtime/time/clock.ts';
 import { allowedSkewMs } from '../runtime/time/compare-clocks.ts';
-import type { AuthDependencies } from './auth-environment.ts';
+import type { AuthDependencies } from './auth-dependencies.ts';
 import {
   definitionsDependingOn,
   definitionsSetUpBy,

@@ -3,7 +3,7 @@ import { requireAllowed } from '../core/catalog/access/authorize.ts';
 import { tokensOfPolicies } from '../core/catalog/access/dead-letter-permissions.ts';
 import { endsWithKey, type SessionRecord } from '../core/catalog/catalog-record.ts';
 import { createSigningKey, keyIdInUse, keyReplacedError } from './access-tokens.ts';
-import type { AuthDependencies } from './auth-environment.ts';
+import type { AuthDependencies } from './auth-dependencies.ts';
 import type { Identity } from './authenticated-user.ts';
 
 /**

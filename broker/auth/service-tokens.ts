@@ -10,7 +10,7 @@ import { type AccessGrant, requireAllowed } from '../core/catalog/access/authori
 import type { SessionRecord } from '../core/catalog/catalog-record.ts';
 import { type AccessKey, accessKeyOf } from './access-keys.ts';
 import { formatShortToken, hashSecret } from './access-tokens.ts';
-import { randomText } from './auth-environment.ts';
+import { randomText } from './auth-dependencies.ts';
 import type { Identity } from './authenticated-user.ts';
 import { checkGrantPattern } from './grants.ts';
 import type { SessionDependencies } from './sessions.ts';

@@ -7,7 +7,7 @@ import { tokensOfPolicies } from '../core/catalog/access/dead-letter-permissions
 import type { SessionRecord, UserRecord } from '../core/catalog/catalog-record.ts';
 import { type AccessTokens, hashSecret, refreshKey } from './access-tokens.ts';
 import { assertUnchanged } from './accounts.ts';
-import { type AuthDependencies, randomText } from './auth-environment.ts';
+import { type AuthDependencies, randomText } from './auth-dependencies.ts';
 import type { Identity } from './authenticated-user.ts';
 import { mustNotBeExpired } from './check-token-expiry.ts';
 import type { KeyedMutex } from './keyed-mutex.ts';

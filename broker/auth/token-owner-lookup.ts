@@ -1,7 +1,7 @@
 import { tokenIdIn } from '../../proto/shared/text/access-key-id.ts';
 import type { RefusedUser } from '../core/catalog/catalog-record.ts';
 import { type AccessClaims, type AccessTokens, claimedTokenId } from './access-tokens.ts';
-import type { AuthDependencies } from './auth-environment.ts';
+import type { AuthDependencies } from './auth-dependencies.ts';
 
 /**
  * Finds the user of a refused token by its id or its signature. Neither can be guessed. The results

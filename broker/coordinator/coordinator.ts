@@ -5,7 +5,7 @@ import type {
   NodeAnnouncement,
   RecoveryRequest,
 } from '../core/cluster/recovery/store-admission.ts';
-import type { StoreReport } from '../core/cluster/recovery/store-report.ts';
+import type { StoreReport } from '../core/cluster/recovery/store-report-types.ts';
 import type { StoreIdentity } from '../core/cluster/replica/check-store-identity.ts';
 import type { PartitionRecord, VersionedRecord } from '../core/cluster/replica/partition-record.ts';
 import type {

@@ -2,7 +2,7 @@ import protobuf from 'protobufjs/minimal.js';
 import { encodeWithSharedWriter } from '../../proto/log/encode-entries.ts';
 import { encodeFields, protobufField } from '../../proto/log/encode-nested.ts';
 import type { PeerConnectivity } from '../core/cluster/connectivity/connectivity-view.ts';
-import type { PeerHealth } from '../core/cluster/node-health/outage-detector.ts';
+import type { PeerHealth } from '../core/cluster/node-health/stall-and-flap-detector.ts';
 import type { AppendRequest, PeerMessage } from '../core/cluster/replica/peer-message.ts';
 import type { StoreLatency } from '../core/cluster/replica/slow-store-detector.ts';
 import type { RowBatch } from '../core/log/columnar-entry-batch.ts';

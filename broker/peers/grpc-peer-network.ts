@@ -1,6 +1,6 @@
 import type { Logger } from 'pino';
 import type { PeerConnectivity } from '../core/cluster/connectivity/connectivity-view.ts';
-import type { PeerHealth } from '../core/cluster/node-health/outage-detector.ts';
+import type { PeerHealth } from '../core/cluster/node-health/stall-and-flap-detector.ts';
 import type { PeerMessage } from '../core/cluster/replica/peer-message.ts';
 import type { StoreLatency } from '../core/cluster/replica/slow-store-detector.ts';
 import {

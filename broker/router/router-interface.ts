@@ -15,7 +15,7 @@ import type { RefusalRecorder } from './diagnosis/refused-program-tracker.ts';
 import type { EventsView } from './events/gather-events.ts';
 import type { FeedMessage, FeedQuery, FeedView, LatestQuery } from './feed/feed-types.ts';
 import type { GroupCalls, SubscriptionCalls } from './groups/group-types.ts';
-import type { GroupDefinitionLookup } from './groups/queue-definition-reader.ts';
+import type { GroupDefinitionLookup } from './groups/group-definition-lookup.ts';
 import type { SqsDeliveryRules } from './groups/sqs-delivery-rules.ts';
 import type {
   ListPage,
@@ -35,7 +35,7 @@ import type {
   SendIdentity,
   SendResult,
 } from './messages/message-types.ts';
-import type { Ends, EndsQuery } from './messages/result-types.ts';
+import type { Ends, EndsQuery } from './messages/job-result-types.ts';
 import type { ClientCalls } from './mqtt/client-types.ts';
 import type { OptionChange } from './option-changes.ts';
 import type { QuotaCalls } from './quotas/user-quotas.ts';

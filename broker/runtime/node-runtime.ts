@@ -47,7 +47,7 @@ import { RecordsDistrusted } from './recovery/cluster-admission.ts';
 import { Scheduler } from './schedules/scheduler.ts';
 import { Startup } from './startup.ts';
 import { findLargestDiskUsage } from './stats/largest-disk-usage.ts';
-import { partitionStats, refusingSends } from './stats/node-stats.ts';
+import { partitionStats, refusingSends } from './stats/hosted-partition-metrics.ts';
 import { ignoreUnavailable, isLossOfStore, ReplicaTrouble } from './store/classify-store-errors.ts';
 import { DiskSpaceMonitor } from './store/disk-space-monitor.ts';
 import { EarlyTrimReporter } from './store/early-trim-reporter.ts';

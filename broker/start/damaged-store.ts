@@ -2,7 +2,7 @@ import { setTimeout } from 'node:timers/promises';
 import { StorageError } from '../../storage-adapters/storage-adapter.ts';
 import type { CoordinatorView } from '../core/cluster/recovery/store-admission.ts';
 import { isMember } from '../core/cluster/replica/partition-record.ts';
-import { storeRecordOf } from '../runtime/store/store-guard.ts';
+import { storeRecordOf } from '../runtime/store/store-identity-guard.ts';
 import type { Clock } from '../runtime/time/clock.ts';
 import type { ClusterSettings } from './cluster-settings-types.ts';
 

@@ -1,6 +1,6 @@
 import type { Logger } from 'pino';
 import type { ErrorCode } from '../../proto/error-catalogue.ts';
-import type { CatalogWriter } from '../auth/auth-environment.ts';
+import type { CatalogWriter } from '../auth/auth-dependencies.ts';
 import { type AuthOptions, createAuth, type NodeAuth } from '../auth/create-auth.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { CoalescedTask } from '../runtime/coalesced-task.ts';

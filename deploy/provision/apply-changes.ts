@@ -37,7 +37,7 @@ import {
   restart,
   restartChangedNodes,
   runCheckStep,
-} from './node-services.ts';
+} from './restart-and-await-nodes.ts';
 import {
   changedFiles,
   firewallFiles,

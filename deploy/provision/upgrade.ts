@@ -24,7 +24,7 @@ import {
   restart,
   restartChangedNodes,
   stop,
-} from './node-services.ts';
+} from './restart-and-await-nodes.ts';
 import { base64 } from './remote-shell.ts';
 import { recordStarted } from './report-stopped-services.ts';
 import { heldLevelOf } from './server-files.ts';

@@ -1,6 +1,6 @@
 import { type Static, Type } from 'typebox';
 import { limits } from '../limits.ts';
-import { type HarmClass, harms } from '../shared/diagnosis/cause-effects.ts';
+import { type HarmClass, harms } from '../shared/diagnosis/cause-harm-ranking.ts';
 import { clientRows } from '../shared/diagnosis/client-causes.ts';
 import { nodeRows } from '../shared/diagnosis/cluster/node-causes.ts';
 import {

@@ -8,7 +8,7 @@ import {
   oneOf,
   optionalBoolean,
 } from './common-schemas.ts';
-import { MessageEnd } from './message-results.ts';
+import { MessageEnd } from './wait-for-result-schemas.ts';
 import { IsPostponed, MovedTo } from './messages.ts';
 
 const dedupId = Type.String({

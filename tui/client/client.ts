@@ -44,7 +44,7 @@ export type {
   ServiceToken,
 } from '../../proto/http/grants-and-tokens.ts';
 export type { BrokerIncidentsQuery } from '../../proto/http/incidents.ts';
-export type { MessageEnd } from '../../proto/http/message-results.ts';
+export type { MessageEnd } from '../../proto/http/wait-for-result-schemas.ts';
 export type {
   BrowsedMessage,
   BrowsePage,
@@ -152,7 +152,7 @@ export type { ReceivedMessage } from './receive/received-message.ts';
 export type { CreateOptions } from './resources/create-if-not-exists.ts';
 export type { BatchOptions, LoopOptions } from './resources/group-client.ts';
 export type { WhyOptions } from './resources/groups.ts';
-export type { AckOptions, EndedMessage } from './resources/job-results.ts';
+export type { AckOptions, EndedMessage } from './resources/job-result-encoding.ts';
 export type { SendOptions } from './resources/low-level-message-calls.ts';
 export type {
   CountOptions,

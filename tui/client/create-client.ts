@@ -3,7 +3,7 @@ import { userPaths } from '../../proto/http/paths.ts';
 import type { Tokens } from '../../proto/http/users.ts';
 import { Chasqui } from './chasqui.ts';
 import { ChasquiError } from './chasqui-error.ts';
-import type { OpenPool } from './connections/connection-pool.ts';
+import type { OpenPool } from './connections/connection-pool-types.ts';
 import { NodeDiscovery, type OnLearned } from './nodes/node-discovery.ts';
 import type { LearnedNodes } from './nodes/node-list.ts';
 import type { Outage } from './nodes/outage-reporter.ts';

@@ -36,7 +36,7 @@ export { releaseAll, SettleRate } from './receive/prefetcher.ts';
 export { ReceivedMessage } from './receive/received-message.ts';
 export { Settler } from './receive/settler.ts';
 export { Groups } from './resources/groups.ts';
-export { messageEndText } from './resources/job-results.ts';
+export { messageEndText } from './resources/job-result-encoding.ts';
 export { matchPages } from './resources/message-search-actions.ts';
 export type { GroupMessages } from './resources/receive-settle-browse-calls.ts';
 export { retryDuringOutage } from './resources/retry-during-outage.ts';

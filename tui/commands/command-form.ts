@@ -3,7 +3,7 @@
 
 import { Readable } from 'node:stream';
 import type { Chasqui } from '../client/client.ts';
-import { optionName } from '../text/option-text.ts';
+import { optionName } from '../text/format-option-values.ts';
 import {
   addConnectionFlags,
   type CommandTarget,

@@ -18,7 +18,7 @@ import {
   optionName,
   optionValueText,
   type ValuesByName,
-} from '../text/option-text.ts';
+} from '../text/format-option-values.ts';
 import { isJson } from '../text/payload-text.ts';
 import { CommandError, usageError } from './command-error.ts';
 import { sortByHeading } from './help-groups.ts';

@@ -11,7 +11,7 @@ import {
 } from '../../proto/options.ts';
 import { quotaSettings } from '../../proto/quotas.ts';
 import { scheduleOptions } from '../../proto/schedule-options.ts';
-import { optionLabel, optionName } from '../text/option-text.ts';
+import { optionLabel, optionName } from '../text/format-option-values.ts';
 import { flagName, flagsOf } from './flags-from-option-tables.ts';
 import { create } from './subscriptions/subscription-commands.ts';
 

@@ -6,7 +6,7 @@ import {
   Option as CommanderOption,
 } from 'commander';
 import { withoutOptionValues } from '../../proto/shared/text/redact-secrets.ts';
-import { optionName } from '../text/option-text.ts';
+import { optionName } from '../text/format-option-values.ts';
 import { type AnyCommand, nounAndVerb, optionsOf } from './command.ts';
 import { CommandError, usageError } from './command-error.ts';
 import {

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { optionName } from '../text/option-text.ts';
+import { optionName } from '../text/format-option-values.ts';
 import { nounAndVerb, optionsOf } from './command.ts';
 import { bashCompletion } from './completion/bash-completion.ts';
 import { fishCompletion } from './completion/fish-completion.ts';

@@ -12,14 +12,14 @@ import { retryIfResponseLost } from '../client/internal.ts';
 import { hasErrorCode } from '../operations/has-error-code.ts';
 import { omitUndefined } from '../operations/omit-undefined.ts';
 import { paginate } from '../operations/paginate.ts';
-import { optionSummary } from '../text/option-text.ts';
+import { optionSummary } from '../text/format-option-values.ts';
 import { safeText } from '../text/safe-text.ts';
 import { type CommandContext, defineCommand, type RequiredPermission } from './command.ts';
 import { usageError } from './command-error.ts';
 import { nameSearchOption, namesOptions } from './common-options.ts';
 import { confirmFlag, planOnce } from './confirm.ts';
 import { flagsForUpdate, flagsOf, readFlags, typedValues } from './flags-from-option-tables.ts';
-import { warnRetainedPayloads } from './groups/deleted-payload-warning.ts';
+import { warnRetainedPayloads } from './groups/remaining-payload-warning.ts';
 import {
   type Argument,
   choice,

@@ -2,7 +2,7 @@
 // rows would not share their columns, and a wrong message type would hide data.
 import type { Field, Type } from 'protobufjs';
 import { protobuf, protojson } from './decoder-libraries.ts';
-import { createExactReader } from './protobuf-reader.ts';
+import { createExactReader } from './protobuf-bigint-reader.ts';
 import { decodeWithoutSchema } from './protobuf-without-schema.ts';
 import { shortestFloat } from './shorten-float32.ts';
 import { MapEntries } from './write-json.ts';

@@ -2,7 +2,7 @@
 import type { Reader } from 'protobufjs';
 import { utf8Of } from '../text/payload-text.ts';
 import { decodingLimits, failureReasons } from './decoding-limits.ts';
-import { createExactReader, readFixed64, readVarint } from './protobuf-reader.ts';
+import { createExactReader, readFixed64, readVarint } from './protobuf-bigint-reader.ts';
 import { MapEntries } from './write-json.ts';
 
 const wireTypes = { varint: 0, fixed64: 1, delimited: 2, groupStart: 3, groupEnd: 4, fixed32: 5 };

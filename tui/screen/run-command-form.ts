@@ -16,7 +16,7 @@ import {
 } from '../commands/command-form-registry.ts';
 import { describeError } from '../commands/print/describe-error.ts';
 import { omitUndefined } from '../operations/omit-undefined.ts';
-import { optionName } from '../text/option-text.ts';
+import { optionName } from '../text/format-option-values.ts';
 import { addConnectionFlags } from '../text/suggested-commands.ts';
 import { errorText } from './broker-connection.ts';
 import type { PollCall, PollResult } from './data-poller.ts';
@@ -35,7 +35,7 @@ import {
 } from './dialogs/question-dialog.ts';
 import { showSecret } from './dialogs/show-secret.ts';
 import type { TopicPathField } from './dialogs/topic-path-field.ts';
-import { refuseWhileSaving, unsavedWarning } from './messages/unsaved-warning.ts';
+import { refuseWhileSaving, unsavedWarning } from './messages/delete-after-save-guard.ts';
 import type { ScreenAction } from './page.ts';
 import type { Screen } from './screen.ts';
 import type { BackgroundJob } from './status-log-and-jobs.ts';

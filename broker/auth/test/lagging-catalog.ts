@@ -1,7 +1,7 @@
 import type { IEntry } from '../../../proto/log/protobuf-types.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { CatalogState } from '../../core/catalog/catalog-state.ts';
-import type { CatalogWriter } from '../auth-environment.ts';
+import type { CatalogWriter } from '../auth-dependencies.ts';
 import type { MemoryCatalog } from './memory-catalog.ts';
 
 /** A follower's catalog. It sees committed entries only when it catches up or writes. */

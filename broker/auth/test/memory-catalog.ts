@@ -1,7 +1,7 @@
 import { Entry, type IEntry } from '../../../proto/log/protobuf-types.ts';
 import type { BrokerError } from '../../core/broker-error.ts';
 import { CatalogState } from '../../core/catalog/catalog-state.ts';
-import type { CatalogWriter } from '../auth-environment.ts';
+import type { CatalogWriter } from '../auth-dependencies.ts';
 
 /**
  * An in-memory catalog with the real state machine. Entries commit in order, one event loop tick

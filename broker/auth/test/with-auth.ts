@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { CatalogWriter } from '../auth-environment.ts';
+import type { CatalogWriter } from '../auth-dependencies.ts';
 import { type AuthOptions, createAuth, type NodeAuth } from '../create-auth.ts';
 import type { DeriveKey } from '../password-hasher.ts';
 import { LaggingCatalog } from './lagging-catalog.ts';

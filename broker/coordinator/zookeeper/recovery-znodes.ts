@@ -7,7 +7,7 @@ import type {
   NodeAnnouncement,
   RecoveryRequest,
 } from '../../core/cluster/recovery/store-admission.ts';
-import type { StoreReport } from '../../core/cluster/recovery/store-report.ts';
+import type { StoreReport } from '../../core/cluster/recovery/store-report-types.ts';
 import type { ProposalOutcome } from '../../core/cluster/replica/replica-inputs-and-effects.ts';
 import { emptyNodeContents, readNodes, readRecords, registeredNodes } from './cluster-reads.ts';
 import { emptyData, placementChange, writeChange } from './cluster-transactions.ts';

@@ -29,7 +29,7 @@ import { hasExpectedVersion, isClientEntry, mayRevokePermissions } from './entry
 import { clientChangeOf, placementsFor } from './mqtt-session-changes.ts';
 import { changedUser } from './quotas.ts';
 import { type RecentChange, RecentChanges } from './recent-changes.ts';
-import { accessRecordsOf, clientsOf, isLastAdmin, userTombstone } from './user-deletion.ts';
+import { accessRecordsOf, clientsOf, isLastAdmin, userTombstone } from './user-deletion-rules.ts';
 
 /**
  * How many recent changes of queues, topics and subscriptions are cached, so that partitions catch

@@ -16,7 +16,7 @@ import {
   formatCount,
   formatRunTime,
 } from '../../../proto/shared/diagnosis/format-text.ts';
-import { runTimesAgree } from '../../../proto/shared/diagnosis/groups/load-changes.ts';
+import { runTimesAgree } from '../../../proto/shared/diagnosis/groups/load-change-facts.ts';
 import { isIdentified } from '../../../proto/shared/diagnosis/worker-name.ts';
 import { joinWords } from '../../../proto/shared/text/join-words.ts';
 import type { CausePart } from './failures/failure-sample-types.ts';
@@ -25,7 +25,7 @@ import { describeTrait, withTraitPhrase } from './traits/trait-text.ts';
 import type { Starvation } from './waits/compare-priorities.ts';
 import type { Flood } from './waits/find-arrival-floods.ts';
 import { isWorker, type RunTimes, type SlowJobs } from './waits/find-slow-job-traits.ts';
-import type { Shortage } from './waits/wait-sample.ts';
+import type { Shortage } from './waits/waiting-and-running-sample.ts';
 import type { StuckWorkers } from './workers/stuck-workers.ts';
 
 export function causeText({ state, error, count, isEstimate }: Omit<CausePart, 'id'>): string {

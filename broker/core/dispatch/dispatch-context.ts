@@ -50,7 +50,7 @@ export type DispatchAction =
   | { readonly type: 'pumpAt'; readonly at: number }
   /** Drops or dead-letters messages whose time to live is over. */
   | { readonly type: 'expire'; readonly messages: readonly EndingMessage[] }
-  /** Removes a requeued offset that has no message of the group (miscount-repair.ts). */
+  /** Removes a requeued offset that has no message of the group (miscounted-group-rules.ts). */
   | { readonly type: 'forgetPhantom'; readonly offset: number }
   /** Schedules the next expiry check, after this one has ended. */
   | { readonly type: 'headChecked'; readonly check: ExpiryScan };

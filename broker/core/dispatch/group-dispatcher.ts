@@ -4,7 +4,7 @@ import { type DataPartitionState, messageSize } from '../groups/data-partition-s
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { OffsetRun } from '../groups/offset-index.ts';
 import type { ChosenMessage } from '../groups/order/delivery-lane.ts';
-import type { PostponeRule } from '../postpone/postpone-rule.ts';
+import type { PostponeRule } from '../postpone/stored-postpone-rule.ts';
 import { readyCount } from '../postpone/postponed-state-lookups.ts';
 import { readyMatchRequestOf } from '../postpone/rule-match-request.ts';
 import { BacklogReader } from './backlog-reader.ts';

@@ -27,7 +27,7 @@ import { type MessageEndObserver, PrunableEntries } from '../log/prunable-entrie
 import type { StateMachine, StatePart } from '../log/state-machine.ts';
 import { Inboxes } from '../mqtt/inboxes.ts';
 import { RetainedIndex } from '../mqtt/retained-index.ts';
-import { decodePostponeRule } from '../postpone/postpone-rule.ts';
+import { decodePostponeRule } from '../postpone/stored-postpone-rule.ts';
 import { scheduleOf } from '../schedules/schedule-record.ts';
 import { ScheduleTable } from '../schedules/schedule-table.ts';
 import { SubscriptionRoutes } from '../topics/subscription-routes.ts';
@@ -84,7 +84,7 @@ export class DataPartitionState implements StateMachine {
   lastMove = 0;
   /**
    * The names of the groups that an entry has contradicted since this state was loaded
-   * (miscount-repair.ts).
+   * (miscounted-group-rules.ts).
    */
   readonly miscounted = new Set<string>();
   readonly senders = new SenderTables();

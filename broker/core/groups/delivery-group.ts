@@ -15,7 +15,7 @@ import type { KeptIdsCut } from '../dedup/acked-ids.ts';
 import type { UniqueJobIds } from '../dedup/unique-job-ids.ts';
 import type { MessageEndObserver } from '../log/prunable-entries.ts';
 import { EndedIntervals, IntervalSet } from '../packed/interval-set.ts';
-import { asEarlierRule, noRules, type PostponeRule } from '../postpone/postpone-rule.ts';
+import { asEarlierRule, noRules, type PostponeRule } from '../postpone/stored-postpone-rule.ts';
 import type { ExpiringMessage } from './expiry-set.ts';
 import type { GroupDefinition } from './group-definition.ts';
 import { GroupStateTables } from './group-state-tables.ts';
@@ -32,7 +32,7 @@ import {
   liveAmountOf,
   type MessageAmount,
   openParts,
-} from './miscount-repair.ts';
+} from './miscounted-group-rules.ts';
 import type { OrderIndex } from './order/order-index.ts';
 import type { StateSize } from './state-size-metrics.ts';
 import { noneTakenBack, withTakeBack } from './taken-back-messages.ts';
@@ -137,7 +137,7 @@ export class DeliveryGroup {
   /** The records of the group's incidents, oldest first. Only its first partition has them. */
   incidents = noIncidents;
   /**
-   * The offset of the entry that contradicted this state (miscount-repair.ts), or 0 if the counts
+   * The offset of the entry that contradicted this state (miscounted-group-rules.ts), or 0 if the counts
    * are exact.
    */
   miscountedAt = 0;
@@ -437,7 +437,7 @@ export class DeliveryGroup {
 
   /**
    * The intervals of an entry, as far as they fit the state. Undefined if the entry must be ignored
-   * (miscount-repair.ts).
+   * (miscounted-group-rules.ts).
    */
   #fitted({ intervals }: ISettled | IReturned, areCountsCorrect: boolean, entryOffset: number) {
     if (this.miscountedAt > 0) {
@@ -815,7 +815,7 @@ export class DeliveryGroup {
     this.live = 0;
     this.liveBytes = 0;
     this.miscountedAt = 0;
-    // Only wrong entries leave live messages in the order index (miscount-repair.ts).
+    // Only wrong entries leave live messages in the order index (miscounted-group-rules.ts).
     if (this.index?.order.live) {
       this.index.clear(this.dead.offsets());
     }

@@ -14,7 +14,7 @@ import { Postponer } from '../postpone/postponer.ts';
 import { applyDefinitions, sealQueue, sealTopic } from './apply-definitions.ts';
 import { CommitEvents } from './commit-events.ts';
 import { IncidentWriter } from './diagnosis/incident-writer.ts';
-import { type LimitReport, reportLimits } from './diagnosis/limit-report.ts';
+import { type LimitReport, reportLimits } from './diagnosis/delivery-bottleneck-report.ts';
 import { TimingRecorder } from './diagnosis/timing-recorder.ts';
 import { TrafficCounter } from './diagnosis/traffic-counter.ts';
 import type { TrafficStats } from './diagnosis/traffic-stats.ts';
@@ -25,7 +25,7 @@ import { MessageExpiry } from './expiry/message-expiry.ts';
 import { TopicRetention } from './expiry/topic-retention.ts';
 import { FeedNotifier } from './feed-notifier.ts';
 import type { LockQueueName } from './group-locks.ts';
-import { HoldBypassHandler } from './holds/hold-handler.ts';
+import { HoldBypassHandler } from './holds/hold-bypass-handler.ts';
 import { InboxOperations } from './inbox-operations.ts';
 import type {
   InputOf,

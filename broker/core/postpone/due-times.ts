@@ -1,7 +1,7 @@
 // The due time of a match is the latest time at which it becomes ready.
 import { undatedAt } from '../../../proto/shared/merge-postpone-rules.ts';
 import { parseRatePerSecond } from '../../../proto/shared/text/parse-rate.ts';
-import { hasConditions, type PostponeRule } from './postpone-rule.ts';
+import { hasConditions, type PostponeRule } from './stored-postpone-rule.ts';
 
 /** The share of its remaining life that a message may spend postponed. */
 export const postponedShare = 0.5;

@@ -12,7 +12,7 @@ import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { usesKeys } from '../groups/order/delivery-lane.ts';
 import type { LeaderContext } from '../partition/leader-context.ts';
 import { postponedShare } from './due-times.ts';
-import { hasConditions } from './postpone-rule.ts';
+import { hasConditions } from './stored-postpone-rule.ts';
 
 /** The run time that is assumed until a job has ended. */
 const assumedRunMs = 1_000;

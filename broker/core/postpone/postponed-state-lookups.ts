@@ -3,7 +3,7 @@
 // users, a staged message is scheduled and postponed like the others, until it is leased.
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { StateRow } from '../groups/message-state-table.ts';
-import type { PostponeRule } from './postpone-rule.ts';
+import type { PostponeRule } from './stored-postpone-rule.ts';
 
 /** A leader's leases of one group. */
 export interface LeasedOffsets {

@@ -12,7 +12,7 @@ import { LeaderPart } from '../partition/leader-part.ts';
 import type { PostponedMessage } from '../partition/settle-entries.ts';
 import { dueTimeUnder, SlotAllocator } from './due-times.ts';
 import { KeyExpiryTimes, mayHaveJoinedLate } from './key-expiry-times.ts';
-import { followsTtl, hasConditions, type PostponeRule } from './postpone-rule.ts';
+import { followsTtl, hasConditions, type PostponeRule } from './stored-postpone-rule.ts';
 import type { Stager } from './postponed-message-stager.ts';
 import { postponedAt, ruleById } from './postponed-state-lookups.ts';
 import { RuleChangeWriter } from './rule-change-writer.ts';

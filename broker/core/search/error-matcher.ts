@@ -4,7 +4,7 @@ import {
   type SearchedMessage,
   type SearchPredicate,
   type SearchRules,
-} from './searched-message.ts';
+} from './search-predicate-types.ts';
 import type { WholeTerm } from './value-matchers.ts';
 
 /**

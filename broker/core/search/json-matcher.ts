@@ -12,7 +12,7 @@ import {
 } from '../../../proto/shared/text/json/json-reader.ts';
 import { isName } from '../../../proto/shared/text/json/json-scan.ts';
 import type { PathStep } from '../../../proto/shared/text/search/search-term.ts';
-import type { SearchInSteps } from './searched-message.ts';
+import type { SearchInSteps } from './search-predicate-types.ts';
 import {
   dateMatcher,
   numberMatcher,

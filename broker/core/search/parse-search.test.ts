@@ -6,7 +6,7 @@ import { stepBytes } from '../../../proto/shared/text/json/json-reader.ts';
 import { celeryMessage } from '../../test/rig/samples/celery-message.ts';
 import { BrokerError } from '../broker-error.ts';
 import { parseSearch, parseSearchInSteps, searchFeatureLevel } from './parse-search.ts';
-import type { SearchedMessage } from './searched-message.ts';
+import type { SearchedMessage } from './search-predicate-types.ts';
 
 const now = Date.parse('2030-01-31T12:00:00Z');
 

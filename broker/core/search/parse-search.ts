@@ -25,7 +25,7 @@ import {
   type SearchInSteps,
   type SearchPredicate,
   type SearchRules,
-} from './searched-message.ts';
+} from './search-predicate-types.ts';
 import { numberMatcher, rangeMatcher, textMatcher, type WholeTerm } from './value-matchers.ts';
 import { wordMatcher } from './word-matcher.ts';
 

@@ -11,7 +11,7 @@ import {
   type SearchedMessage,
   type SearchInSteps,
   type SearchRules,
-} from './searched-message.ts';
+} from './search-predicate-types.ts';
 import type { WholeTerm } from './value-matchers.ts';
 
 /**

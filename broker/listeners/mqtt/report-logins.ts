@@ -2,7 +2,7 @@
 import type { RefusalReason } from '../../../proto/shared/diagnosis/client-advice.ts';
 import { oneSentence } from '../../../proto/shared/diagnosis/client-causes.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { Device } from '../../router/mqtt/known-devices.ts';
+import type { Device } from '../../router/mqtt/device-login-history.ts';
 import type { MqttConnection } from './connection.ts';
 import { CertificateRefusal } from './log-in.ts';
 import { type MqttContext, toMqttError } from './mqtt-context.ts';

@@ -6,7 +6,7 @@ import {
   type Labels,
   noEffectPrefix,
 } from '../../../proto/options.ts';
-import type { QueueDefinition } from '../../router/groups/queue-definition-reader.ts';
+import type { QueueDefinition } from '../../router/groups/group-definition-lookup.ts';
 import { integerIn, parseObject } from './decode-request.ts';
 import { arnOf, isFifo, nameIn } from './sqs-call.ts';
 import { SqsError } from './sqs-error.ts';

@@ -8,7 +8,7 @@ import {
 } from '../../../proto/options.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { GroupKind } from '../../core/catalog/catalog-record.ts';
-import type { QueueDefinition } from '../../router/groups/queue-definition-reader.ts';
+import type { QueueDefinition } from '../../router/groups/group-definition-lookup.ts';
 import type { GroupView } from '../../router/lists/view-types.ts';
 import { throwMissing } from './decode-request.ts';
 import { mapOf } from './encode-response.ts';

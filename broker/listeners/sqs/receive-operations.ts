@@ -6,7 +6,7 @@ import { sqsIdOf } from '../../../proto/log/message-uuid.ts';
 import { deadHeaderPrefix } from '../../../proto/options.ts';
 import { sqsGivenBack } from '../../../proto/shared/diagnosis/sqs-worker-text.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { QueueDefinition } from '../../router/groups/queue-definition-reader.ts';
+import type { QueueDefinition } from '../../router/groups/group-definition-lookup.ts';
 import type { Delivery, SettleResult } from '../../router/messages/message-types.ts';
 import { tickToBuild } from '../http/unsent-responses.ts';
 import { integerIn, type RequestFields, throwMissing } from './decode-request.ts';

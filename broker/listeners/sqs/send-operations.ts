@@ -3,7 +3,7 @@ import { errorCatalogue } from '../../../proto/error-catalogue.ts';
 import { limits } from '../../../proto/limits.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { QueueDefinition } from '../../router/groups/queue-definition-reader.ts';
+import type { QueueDefinition } from '../../router/groups/group-definition-lookup.ts';
 import type { MessageToSend, SendResult } from '../../router/messages/message-types.ts';
 import { sendWhenAdmitted } from '../http/send-admission.ts';
 import type { RequestFields } from './decode-request.ts';

@@ -1,7 +1,7 @@
 import type { Identity } from '../../auth/auth-interface.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { GroupKind } from '../../core/catalog/catalog-record.ts';
-import type { QueueDefinition } from '../../router/groups/queue-definition-reader.ts';
+import type { QueueDefinition } from '../../router/groups/group-definition-lookup.ts';
 import type { Reservation } from '../../runtime/blocking-memory-budget.ts';
 import type { ListenerContext } from '../listener.ts';
 import { RequestFields } from './decode-request.ts';

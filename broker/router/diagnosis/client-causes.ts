@@ -17,7 +17,7 @@ import { type Actor, may } from '../../core/catalog/access/authorize.ts';
 import { isAllowed, storedActor } from '../../core/catalog/access/resource-access.ts';
 import type { CatalogState } from '../../core/catalog/catalog-state.ts';
 import type { CauseSubject } from './cause-collector.ts';
-import type { JudgedGroup } from './explain-group.ts';
+import type { JudgedGroup } from './add-findings-to-verdict.ts';
 
 /**
  * Makes one cause of all clients with one problem. In many fleets, each device has its own user.

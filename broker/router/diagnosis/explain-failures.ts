@@ -2,7 +2,7 @@ import {
   comparisonFeatureLevel,
   exactSearchFeatureLevel,
 } from '../../../proto/log/feature-level.ts';
-import { movedCount } from '../../../proto/shared/diagnosis/groups/failed-attempts.ts';
+import { movedCount } from '../../../proto/shared/diagnosis/groups/failed-attempt-rules.ts';
 import { findingRankOf, type Reason } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { BrokerError } from '../../core/broker-error.ts';

@@ -14,7 +14,7 @@ import {
   questionOf,
   type WaitQuestion,
   type WaitSample,
-} from '../../core/diagnosis/waits/wait-sample.ts';
+} from '../../core/diagnosis/waits/waiting-and-running-sample.ts';
 import { mergeWorkerReports } from '../../core/diagnosis/workers/merge-worker-reports.ts';
 import type { WorkerLastAttempt } from '../../core/diagnosis/workers/stuck-workers.ts';
 import type { LeaderSurvey } from '../lists/leader-survey.ts';

@@ -3,7 +3,7 @@
 
 import type { AffectedGroup, BrokerCause } from '../../../proto/http/broker-causes.ts';
 import { generalAdvice } from '../../../proto/shared/diagnosis/advice.ts';
-import { type CauseEffect, effects } from '../../../proto/shared/diagnosis/cause-effects.ts';
+import { type CauseEffect, effects } from '../../../proto/shared/diagnosis/cause-harm-ranking.ts';
 import { culpritsIn } from '../../../proto/shared/diagnosis/comparison/wait-findings.ts';
 import {
   effectOf,
@@ -27,7 +27,7 @@ import { apparentStart, gapMsMax } from '../../core/diagnosis/incidents/symptom-
 import type { StoredIncident } from '../../core/groups/incident-records.ts';
 import type { ErrorCount } from '../../runtime/diagnosis/error-count-types.ts';
 import type { LeaderSurvey } from '../lists/leader-survey.ts';
-import { coversFailure, type JudgedGroup } from './explain-group.ts';
+import { coversFailure, type JudgedGroup } from './add-findings-to-verdict.ts';
 import { retainedIncidents } from './list-incidents.ts';
 
 /** Describes the findings of one queue or subscription. */

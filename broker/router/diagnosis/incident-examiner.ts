@@ -23,7 +23,7 @@
 //    any more (`merge-stored-findings.ts`).
 // 3. The records are part of the partition's state (`incident-records.ts`), so replicas and
 //    checkpoints have them. A new leader continues each lasting incident, and
-//    `stored-baseline-stats.ts` gives it the stats that it never saw. `explain-group.ts` responds
+//    `stored-baseline-stats.ts` gives it the stats that it never saw. `add-findings-to-verdict.ts` responds
 //    from the records.
 //
 // No write is repeated. After a refusal or an error, the next survey or inspection finds the same
@@ -32,8 +32,8 @@
 import { limits } from '../../../proto/limits.ts';
 import { incidentsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { FailureCause } from '../../../proto/shared/diagnosis/comparison/failure-cause-types.ts';
-import { failuresQuietMs } from '../../../proto/shared/diagnosis/groups/failed-attempts.ts';
-import { changesIn } from '../../../proto/shared/diagnosis/groups/load-changes.ts';
+import { failuresQuietMs } from '../../../proto/shared/diagnosis/groups/failed-attempt-rules.ts';
+import { changesIn } from '../../../proto/shared/diagnosis/groups/load-change-facts.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { metricOf } from '../../core/diagnosis/incidents/incident-lifecycle.ts';
 import {
@@ -69,7 +69,7 @@ import { LeaderSurvey } from '../lists/leader-survey.ts';
 import { askGroups, reasonsOf } from '../lists/resource-views.ts';
 import { ExaminerErrorLog } from './examiner-error-log.ts';
 import { explainFailures } from './explain-failures.ts';
-import { askForErrors, compareWaitsOf, type JudgedGroup } from './explain-group.ts';
+import { askForErrors, compareWaitsOf, type JudgedGroup } from './add-findings-to-verdict.ts';
 import { retentionOf } from './list-incidents.ts';
 import { examinerActor, ledRunners, runnerOf, surveyGroups } from './survey-groups.ts';
 import { unhealthyGroupMetrics } from './unhealthy-group-metrics.ts';

@@ -7,7 +7,7 @@ import { limits } from '../../../proto/limits.ts';
 import { causesToBlame } from '../../../proto/shared/diagnosis/cluster/node-causes.ts';
 import { mergeErrors } from '../../../proto/shared/diagnosis/error-pattern.ts';
 import { instantOf } from '../../../proto/shared/diagnosis/format-text.ts';
-import { hasRetries } from '../../../proto/shared/diagnosis/groups/failed-attempts.ts';
+import { hasRetries } from '../../../proto/shared/diagnosis/groups/failed-attempt-rules.ts';
 import {
   messageCountOf,
   queueRowOf,
@@ -38,7 +38,7 @@ import { CauseCollector, type CauseSubject, withWorstGroups } from './cause-coll
 import { subjectOfError, subjectOfQuota, subjectOfReason } from './cause-headings.ts';
 import { subjectOfClients } from './client-causes.ts';
 import { explainFailures, mayCompare } from './explain-failures.ts';
-import { isReasonOf, type JudgedGroup } from './explain-group.ts';
+import { isReasonOf, type JudgedGroup } from './add-findings-to-verdict.ts';
 import { GroupAnnotations } from './finding-start-and-culprit.ts';
 import { retainedIncidents } from './list-incidents.ts';
 import { errorsOfGroup, type GroupEffect } from './merge-error-counts.ts';

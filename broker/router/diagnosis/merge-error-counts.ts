@@ -1,7 +1,7 @@
 import type { AffectedGroup } from '../../../proto/http/broker-causes.ts';
 import { mergeErrors } from '../../../proto/shared/diagnosis/error-pattern.ts';
 import { failedCountText } from '../../../proto/shared/diagnosis/format-text.ts';
-import { recentDeadMs } from '../../../proto/shared/diagnosis/groups/failed-attempts.ts';
+import { recentDeadMs } from '../../../proto/shared/diagnosis/groups/failed-attempt-rules.ts';
 import {
   type Reason,
   type Severity,

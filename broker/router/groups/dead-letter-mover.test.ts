@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
 import { sqsIdOf } from '../../../proto/log/message-uuid.ts';
 import { partitionOfQueue } from '../../../proto/log/partition-hash.ts';
-import { recentDeadMs } from '../../../proto/shared/diagnosis/groups/failed-attempts.ts';
+import { recentDeadMs } from '../../../proto/shared/diagnosis/groups/failed-attempt-rules.ts';
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
 import type { ReplyValue } from '../../core/partition/input-and-effect-types.ts';
 import { backUp, type LogBackup, restore } from '../../runtime/test/log-backups.ts';

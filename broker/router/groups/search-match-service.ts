@@ -16,7 +16,7 @@ import { BrokerError } from '../../core/broker-error.ts';
 import type { AccessAction, Actor } from '../../core/catalog/access/authorize.ts';
 import { authorized } from '../../core/catalog/access/resource-access.ts';
 import type { GroupKind } from '../../core/catalog/catalog-record.ts';
-import { decodePostponeRule, hasConditions } from '../../core/postpone/postpone-rule.ts';
+import { decodePostponeRule, hasConditions } from '../../core/postpone/stored-postpone-rule.ts';
 import { formatMessageId, parseMessageId } from '../../core/routing/message-id.ts';
 import { parseSearchInSteps } from '../../core/search/parse-search.ts';
 import type { GroupPart, PostponementPart } from '../../runtime/queries/partition-query-types.ts';

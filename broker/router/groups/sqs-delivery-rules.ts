@@ -14,7 +14,7 @@ import type { SipKey } from '../../core/packed/sip-hash.ts';
 import type { BrowsedRow } from '../../runtime/queries/partition-query-types.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
-import { leaseKeyOf } from './group-service.ts';
+import { leaseKeyOf } from './group-message-service.ts';
 
 /**
  * The state of a lease's message after a late ack. `gone`: it is acked or has ended otherwise.

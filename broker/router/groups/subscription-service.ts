@@ -24,7 +24,7 @@ import { changeOptions } from '../option-changes.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
 import type { AutomaticTopics } from '../topics/automatic-topics.ts';
 import { type GroupPatch, toGroupOptions, withCheckedTargets } from './group-options.ts';
-import { GroupMessageService, optionsUpdate } from './group-service.ts';
+import { GroupMessageService, optionsUpdate } from './group-message-service.ts';
 import type { SeekResult, SubscriptionCalls } from './group-types.ts';
 
 const kind = 'subscription';

@@ -16,7 +16,7 @@ import type { CatalogService, ResourceKind } from '../catalog-service.ts';
 import { createChartCall, type ReadEvents } from '../charts/gather-charts.ts';
 import { refusalsOfGroup } from '../diagnosis/client-causes.ts';
 import { mayCompare } from '../diagnosis/explain-failures.ts';
-import { explainGroup } from '../diagnosis/explain-group.ts';
+import { explainGroup } from '../diagnosis/add-findings-to-verdict.ts';
 import {
   askForIncidentRecords,
   listBrokerIncidents,

@@ -9,7 +9,7 @@ import type { CatalogService } from '../catalog-service.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
 import { ownJobsFrom } from './message-ownership.ts';
 import { readEndOfJob } from './read-results.ts';
-import type { EndedMessage } from './result-types.ts';
+import type { EndedMessage } from './job-result-types.ts';
 
 interface UnfinishedJob {
   readonly id: string;

@@ -1,4 +1,4 @@
-import { EndsRequest } from '../../../proto/http/message-results.ts';
+import { EndsRequest } from '../../../proto/http/wait-for-result-schemas.ts';
 import { resultsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { hashText } from '../../../proto/log/partition-hash.ts';
 import { type Actor, may } from '../../core/catalog/access/authorize.ts';
@@ -8,7 +8,7 @@ import type { CatalogService } from '../catalog-service.ts';
 import { checkFields, invalidField } from '../input-checks.ts';
 import type { PartitionPort } from '../partition-ports.ts';
 import { isSentBy } from './message-ownership.ts';
-import type { EndedMessage, Ends, EndsQuery } from './result-types.ts';
+import type { EndedMessage, Ends, EndsQuery } from './job-result-types.ts';
 
 /** One error for three cases, so that a caller cannot find out which messages exist. */
 const notFound = {

@@ -5,7 +5,7 @@ import {
 import { sumOf } from '../../../proto/shared/sum.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import { SymptomTracker } from '../diagnosis/client-symptom-tracker.ts';
-import { type Device, DeviceLoginHistory } from './known-devices.ts';
+import { type Device, DeviceLoginHistory } from './device-login-history.ts';
 
 const lifetimes = {
   logins: { minMs: 60_000, maxMs: 3_600_000 },

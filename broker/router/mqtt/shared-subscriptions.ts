@@ -49,7 +49,7 @@ import { parseLease } from '../../core/dispatch/leases/lease-token.ts';
 import { routesMatching } from '../../core/routing/filter-trie.ts';
 import { canonicalFiltersOf, withPrivatePrefix } from '../../core/routing/topic-filter.ts';
 import type { CatalogService } from '../catalog-service.ts';
-import { leaseKeyOf } from '../groups/group-service.ts';
+import { leaseKeyOf } from '../groups/group-message-service.ts';
 import { expectReply } from '../partition-ports.ts';
 import type { MqttTopicService } from './mqtt-topic-service.ts';
 import type { ShareGroupLifecycle } from './share-group-lifecycle.ts';

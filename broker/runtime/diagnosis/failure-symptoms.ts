@@ -4,7 +4,7 @@ import { limits } from '../../../proto/limits.ts';
 import { listedCausesMax } from '../../../proto/shared/diagnosis/comparison/failure-cause-types.ts';
 import { causeIdOf, errorLine } from '../../../proto/shared/diagnosis/error-pattern.ts';
 import type { AttemptStats } from '../../../proto/shared/diagnosis/groups/attempt-stats-types.ts';
-import { failuresQuietMs } from '../../../proto/shared/diagnosis/groups/failed-attempts.ts';
+import { failuresQuietMs } from '../../../proto/shared/diagnosis/groups/failed-attempt-rules.ts';
 import type { Symptoms } from '../../../proto/shared/diagnosis/groups/health-facts.ts';
 import { FailureRatio } from '../../core/diagnosis/attempts/failure-ratio.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';

@@ -6,7 +6,7 @@ import type { Symptoms } from '../../../proto/shared/diagnosis/groups/health-fac
 import { maxLeasedOf } from '../../core/dispatch/limits/delivery-limits.ts';
 import { holdEndOf, wholeGroup } from '../../core/dispatch/limits/worker-requested-holds.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
-import type { LimitReport } from '../../core/partition/diagnosis/limit-report.ts';
+import type { LimitReport } from '../../core/partition/diagnosis/delivery-bottleneck-report.ts';
 import { postponedAt } from '../../core/postpone/postponed-state-lookups.ts';
 import { formatMessageId, parseMessageId } from '../../core/routing/message-id.ts';
 import { type QuerySource, readEntries } from '../queries/query-source.ts';

@@ -2,7 +2,7 @@
 // everything it does has a limit.
 import { spreadIndexes } from '../../core/diagnosis/failures/failure-sample-types.ts';
 import { traitsOf } from '../../core/diagnosis/traits/message-traits.ts';
-import type { SampledSend } from '../../core/diagnosis/waits/wait-sample.ts';
+import type { SampledSend } from '../../core/diagnosis/waits/waiting-and-running-sample.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { belongsTo, historyFrom } from '../messages/scan-group-history.ts';
 import type { QuerySource } from '../queries/query-source.ts';

@@ -12,7 +12,7 @@ import {
   spreadOver,
   type WaitQuestion,
   type WaitSample,
-} from '../../core/diagnosis/waits/wait-sample.ts';
+} from '../../core/diagnosis/waits/waiting-and-running-sample.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { readyCount } from '../../core/postpone/postponed-state-lookups.ts';
 import { candidatesIn } from '../messages/scan-group-history.ts';

@@ -1,5 +1,5 @@
 import { causeIdOf } from '../../../proto/shared/diagnosis/error-pattern.ts';
-import { recentDeadMs } from '../../../proto/shared/diagnosis/groups/failed-attempts.ts';
+import { recentDeadMs } from '../../../proto/shared/diagnosis/groups/failed-attempt-rules.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { isOpen } from '../../core/groups/incident-records.ts';
 import { chartsOf } from '../charts/read-charts.ts';

@@ -6,7 +6,7 @@ import { FilterTrie, filterBytes } from '../../core/routing/filter-trie.ts';
 import { formatLevels, type Levels } from '../../core/routing/topic-filter.ts';
 import type { Clock } from '../time/clock.ts';
 import { FeedBuffer, type FeedSubject, feedEntry, gapMarker } from './feed-buffer.ts';
-import { FeedMemoryLimiter } from './feed-memory.ts';
+import { FeedMemoryLimiter } from './feed-memory-limiter.ts';
 
 /** How often the hub looks for feeds without readers. */
 const sweepMs = 1_000;

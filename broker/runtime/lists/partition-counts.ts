@@ -1,7 +1,7 @@
 import { sumOf } from '../../../proto/shared/sum.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { isOpen } from '../../core/groups/incident-records.ts';
-import { encodePostponeRule, type PostponeRule } from '../../core/postpone/postpone-rule.ts';
+import { encodePostponeRule, type PostponeRule } from '../../core/postpone/stored-postpone-rule.ts';
 import {
   earlierCount,
   type LeasedOffsets,

@@ -2,7 +2,7 @@ import type { IEntry } from '../../../proto/log/protobuf-types.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import type { LivePeer } from '../../core/cluster/connectivity/connectivity-view.ts';
 import type { NodeReport } from '../../core/cluster/controller/controller-view.ts';
-import type { Heartbeat } from '../../core/cluster/node-health/outage-detector.ts';
+import type { Heartbeat } from '../../core/cluster/node-health/stall-and-flap-detector.ts';
 import type { CommittedLog } from '../../core/cluster/replica/diverged-replicas.ts';
 import type { PeerMessage } from '../../core/cluster/replica/peer-message.ts';
 import type { StoreLatency } from '../../core/cluster/replica/slow-store-detector.ts';

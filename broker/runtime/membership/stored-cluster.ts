@@ -6,7 +6,7 @@ import type { ClusterIdentity } from '../../core/catalog/catalog-contents.ts';
 import { CatalogState } from '../../core/catalog/catalog-state.ts';
 import type { PartitionRecord } from '../../core/cluster/replica/partition-record.ts';
 import { PartitionLog } from '../../core/log/partition-log.ts';
-import { storedLog } from '../store/stored-rows.ts';
+import { storedLog } from '../store/read-stored-log.ts';
 
 const readLimit = { rows: 1_000, bytes: 4 * 1024 * 1024 };
 

@@ -12,7 +12,7 @@ import {
   soonMs,
   tighteningOf,
 } from '../../core/groups/detect-tighter-retention.ts';
-import { followsTtl } from '../../core/postpone/postpone-rule.ts';
+import { followsTtl } from '../../core/postpone/stored-postpone-rule.ts';
 import {
   readyCount,
   ruleById,

@@ -7,7 +7,7 @@ import {
 import {
   type PeerHealth,
   StallAndFlapDetector,
-} from '../../core/cluster/node-health/outage-detector.ts';
+} from '../../core/cluster/node-health/stall-and-flap-detector.ts';
 import { StoreMonitor } from '../../core/cluster/node-health/store-monitor.ts';
 import type { PartitionRecord } from '../../core/cluster/replica/partition-record.ts';
 import type { BaseNodeOptions } from '../membership/join-cluster.ts';

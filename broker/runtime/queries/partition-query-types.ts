@@ -8,7 +8,10 @@ import type { WorkerReport } from '../../core/diagnosis/attempts/attempt-history
 import type { FailureSample } from '../../core/diagnosis/failures/failure-sample-types.ts';
 import type { EffectStart } from '../../core/diagnosis/incidents/symptom-starts.ts';
 import type { PartitionWork } from '../../core/diagnosis/trends/detect-changes.ts';
-import type { WaitQuestion, WaitSample } from '../../core/diagnosis/waits/wait-sample.ts';
+import type {
+  WaitQuestion,
+  WaitSample,
+} from '../../core/diagnosis/waits/waiting-and-running-sample.ts';
 import type { ReadRow } from '../../core/dispatch/decode-picked-messages.ts';
 import type { RetentionOptions } from '../../core/groups/detect-tighter-retention.ts';
 import type { StoredIncident } from '../../core/groups/incident-records.ts';
@@ -19,7 +22,7 @@ import type {
   MessageResult,
   UnleasedState,
 } from '../../core/partition/input-and-effect-types.ts';
-import type { EncodedRule, PostponeRule } from '../../core/postpone/postpone-rule.ts';
+import type { EncodedRule, PostponeRule } from '../../core/postpone/stored-postpone-rule.ts';
 import type { UnpostponedCounts } from '../../core/postpone/postponer.ts';
 import type { ChartPart, ChartRead } from '../charts/read-charts.ts';
 import type { ErrorCounts } from '../diagnosis/error-count-types.ts';

@@ -2,7 +2,7 @@ import { Entry } from '../../../proto/log/protobuf-types.ts';
 import type { ReadRow } from '../../core/dispatch/decode-picked-messages.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import { parseSearchInSteps } from '../../core/search/parse-search.ts';
-import type { SearchedDelivery } from '../../core/search/searched-message.ts';
+import type { SearchedDelivery } from '../../core/search/search-predicate-types.ts';
 import type { QuerySource } from './query-source.ts';
 
 /** Tests a stored message, together with its state in a queue or subscription. */

@@ -30,7 +30,7 @@ import {
   staleReplicasOf,
   type WaitReason,
 } from '../../core/cluster/recovery/store-admission.ts';
-import type { StoreReport } from '../../core/cluster/recovery/store-report.ts';
+import type { StoreReport } from '../../core/cluster/recovery/store-report-types.ts';
 import { reasonForNewStorageId } from '../../core/cluster/replica/check-store-identity.ts';
 import type { VersionedRecord } from '../../core/cluster/replica/partition-record.ts';
 import {

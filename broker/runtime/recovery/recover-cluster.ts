@@ -17,7 +17,7 @@ import {
   judgeStore,
   type RecoveryRequest,
 } from '../../core/cluster/recovery/store-admission.ts';
-import type { StoreReport } from '../../core/cluster/recovery/store-report.ts';
+import type { StoreReport } from '../../core/cluster/recovery/store-report-types.ts';
 import { type After, sleepOn } from '../time/clock.ts';
 import { moveText } from './wait-reason-text.ts';
 

@@ -1,11 +1,14 @@
 import { catalogPartition, partitionOfQueue } from '../../../proto/log/partition-hash.ts';
 import type { PartitionState, StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
 import { CatalogState } from '../../core/catalog/catalog-state.ts';
-import type { ReplicaContent, ReplicaReport } from '../../core/cluster/recovery/store-report.ts';
+import type {
+  ReplicaContent,
+  ReplicaReport,
+} from '../../core/cluster/recovery/store-report-types.ts';
 import { DataPartitionState } from '../../core/groups/data-partition-state.ts';
 import { PartitionLog } from '../../core/log/partition-log.ts';
 import { hostingPartitionsOf } from '../../core/routing/hosting-partitions.ts';
-import { storedRows } from '../store/stored-rows.ts';
+import { storedRows } from '../store/read-stored-log.ts';
 import { ignoreDamage, logEndOf, type MemberStore } from './store-with-member-metadata.ts';
 
 /** The number of a log's newest epochs whose first entry is compared between replicas. */

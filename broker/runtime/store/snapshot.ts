@@ -13,7 +13,7 @@ import {
 import { DataPartitionState } from '../../core/groups/data-partition-state.ts';
 import type { PartitionLog } from '../../core/log/partition-log.ts';
 import { isRowRetained } from './prune.ts';
-import { storedLog } from './stored-rows.ts';
+import { storedLog } from './read-stored-log.ts';
 
 /**
  * A part of a snapshot. The order is: checkpoint, index blocks, retained rows, and the manifest

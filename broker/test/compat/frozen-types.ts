@@ -3,7 +3,7 @@
 import type { BackupManifest } from '../../../deploy/provision/backups/backup-set.ts';
 import type { BackupRecord } from '../../../deploy/provision/backups/last-backup-record.ts';
 import type { ClientSymptom } from '../../../proto/shared/diagnosis/client-causes.ts';
-import type { LoadChanges } from '../../../proto/shared/diagnosis/groups/load-changes.ts';
+import type { LoadChanges } from '../../../proto/shared/diagnosis/groups/load-change-facts.ts';
 import type { SavedContexts } from '../../../tui/client/contexts/context-store.ts';
 import type { ClusterFile } from '../../../tui/commands/up/cluster/cluster-file.ts';
 import type { LocalNode } from '../../../tui/commands/up/find-local-node.ts';
@@ -16,7 +16,7 @@ import type {
   NodeAnnouncement,
   RecoveryRequest,
 } from '../../core/cluster/recovery/store-admission.ts';
-import type { StoreReport } from '../../core/cluster/recovery/store-report.ts';
+import type { StoreReport } from '../../core/cluster/recovery/store-report-types.ts';
 import type { PartitionRecord } from '../../core/cluster/replica/partition-record.ts';
 import type { Findings } from '../../core/diagnosis/incidents/merge-stored-findings.ts';
 import type * as main from '../../main.ts';

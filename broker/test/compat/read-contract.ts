@@ -5,7 +5,7 @@ import type { Argument, Option } from '../../../tui/commands/option.ts';
 import { loadCommands } from '../../../tui/commands/registry.ts';
 import { variableName } from '../../../tui/commands/serve/env-and-config-file.ts';
 import { nodeOptions } from '../../../tui/commands/serve/node-options.ts';
-import { optionName } from '../../../tui/text/option-text.ts';
+import { optionName } from '../../../tui/text/format-option-values.ts';
 import { nodeMetricTable, queueMetricTable } from '../../metrics/metric-table.ts';
 import { withHttpEdge } from '../rig/http/with-http-edge.ts';
 import { describeRest, type OpenApiDocument } from './describe-rest.ts';

@@ -6,7 +6,7 @@ import * as assert from 'uvu/assert';
 import { clientRowOf } from '../../../proto/shared/diagnosis/client-causes.ts';
 import { type BrokerCause, connect } from '../../../tui/client/client.ts';
 import { trackedMax } from '../../router/diagnosis/client-symptom-tracker.ts';
-import { rememberedMax } from '../../router/mqtt/known-devices.ts';
+import { rememberedMax } from '../../router/mqtt/device-login-history.ts';
 import { machineClock } from '../../runtime/time/clock.ts';
 import { grantPath } from '../permissions/people.ts';
 import { waitUntil } from '../rig/wait-until.ts';

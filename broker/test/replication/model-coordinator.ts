@@ -14,7 +14,7 @@ import type {
   NodeAnnouncement,
   RecoveryRequest,
 } from '../../core/cluster/recovery/store-admission.ts';
-import type { StoreReport } from '../../core/cluster/recovery/store-report.ts';
+import type { StoreReport } from '../../core/cluster/recovery/store-report-types.ts';
 import {
   ownerOfForeignStore,
   type RegisteredStore,

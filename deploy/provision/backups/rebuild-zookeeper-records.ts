@@ -3,7 +3,7 @@ import { startZooKeeper } from '../apply-changes.ts';
 import { ProvisionError } from '../errors.ts';
 import { type ServerCluster, zooKeepersOf } from '../inspect-cluster.ts';
 import type { Server } from '../inspect-server.ts';
-import { stop } from '../node-services.ts';
+import { stop } from '../restart-and-await-nodes.ts';
 import { shellQuote } from '../remote-shell.ts';
 import { secretPath } from '../server-files.ts';
 import { installedDirectory } from '../stage-release.ts';

@@ -20,7 +20,7 @@ import {
   restart,
   start,
   stop,
-} from '../node-services.ts';
+} from '../restart-and-await-nodes.ts';
 import { base64 } from '../remote-shell.ts';
 import { recordStarted, recordStopped, stoppedText } from '../report-stopped-services.ts';
 import { readServerList } from '../server-list.ts';
@@ -44,7 +44,7 @@ import { runInParallel } from './parallel-tasks.ts';
 import { ServerProgress } from './progress-line.ts';
 import { recoverCluster, resetZooKeeper } from './rebuild-zookeeper-records.ts';
 import { openSet, type RestorableSet } from './restorable-set.ts';
-import { uploadFiles } from './upload-files.ts';
+import { uploadFiles } from './upload-restore-files.ts';
 import { closeInParallel, WorkDirectory } from './work-directory.ts';
 
 /** Ctrl-C simply ends the process. The servers then delete their temporary files. */

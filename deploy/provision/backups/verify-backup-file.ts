@@ -10,7 +10,7 @@ import {
 } from '../../../broker/core/cluster/recovery/member-metadata.ts';
 import { PartitionLog } from '../../../broker/core/log/partition-log.ts';
 import { heldReplicasOf, StoreMetadata } from '../../../broker/runtime/store/store-metadata.ts';
-import { storedLog } from '../../../broker/runtime/store/stored-rows.ts';
+import { storedLog } from '../../../broker/runtime/store/read-stored-log.ts';
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
 import type { StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
 

@@ -5,7 +5,7 @@ import type {
 } from '../../../proto/shared/diagnosis/cause-definition.ts';
 import { clientFactsText, clientRows } from '../../../proto/shared/diagnosis/client-causes.ts';
 import { nodeRows } from '../../../proto/shared/diagnosis/cluster/node-causes.ts';
-import { failureRows } from '../../../proto/shared/diagnosis/groups/queue-failures.ts';
+import { failureRows } from '../../../proto/shared/diagnosis/groups/failure-cause-definitions.ts';
 import { queueRows } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import { code, page, prose, table } from './markdown.ts';
 

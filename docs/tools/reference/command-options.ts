@@ -2,7 +2,7 @@ import { flagsOf } from '../../../tui/commands/flags-from-option-tables.ts';
 import type { Option, OptionSet } from '../../../tui/commands/option.ts';
 import { describeOption, optionFlags } from '../../../tui/commands/parse-arguments.ts';
 import { nodeOptions } from '../../../tui/commands/serve/node-options.ts';
-import { optionName } from '../../../tui/text/option-text.ts';
+import { optionName } from '../../../tui/text/format-option-values.ts';
 import { code, prose, sectionLink, table } from './markdown.ts';
 import { optionTables } from './options-section.ts';
 

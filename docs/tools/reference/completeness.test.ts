@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { loadCommands } from '../../../tui/commands/registry.ts';
-import { optionName } from '../../../tui/text/option-text.ts';
+import { optionName } from '../../../tui/text/format-option-values.ts';
 
 const sectionsOf = (file: string): string[] => readFileSync(file, 'utf8').split(/^## /m).slice(1);
 

@@ -10,7 +10,7 @@ import {
 import { scheduleOptions } from '../../../proto/schedule-options.ts';
 import { flagName, flagOf } from '../../../tui/commands/flags-from-option-tables.ts';
 import { optionFlags } from '../../../tui/commands/parse-arguments.ts';
-import { flagKey, optionValueText } from '../../../tui/text/option-text.ts';
+import { flagKey, optionValueText } from '../../../tui/text/format-option-values.ts';
 import { code, page, prose, table } from './markdown.ts';
 
 /** The tables of options, by the heading of their section. */

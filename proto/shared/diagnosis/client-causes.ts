@@ -7,7 +7,7 @@
 import type { Permission } from '../../access-table.ts';
 import { sumOf } from '../sum.ts';
 import type { Advice, AdvisedCommand, Reason } from './cause-definition.ts';
-import type { HarmClass } from './cause-effects.ts';
+import type { HarmClass } from './cause-harm-ranking.ts';
 import { deviceAdvice, permissionAdvice, type RefusalReason } from './client-advice.ts';
 import { formatCount, instantOf } from './format-text.ts';
 

@@ -10,7 +10,7 @@ import {
   opcodes,
 } from '../../../proto/calls/websocket-framing.ts';
 import { withClock } from '../test/with-clock.ts';
-import type { MessageCall, NodePool, SocketTry } from '../transport/message-call.ts';
+import type { MessageCall, NodePool, SocketTry } from '../transport/message-call-types.ts';
 import { exchangeOnSocket } from '../transport/socket-exchange.ts';
 import { nextTick } from '../transport/timers.ts';
 import { CallSocket } from './call-socket.ts';

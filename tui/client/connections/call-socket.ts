@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import { decodeCallFrame, encodeCallFrame, frameKinds } from '../../../proto/calls/call-frames.ts';
-import { SocketResponseReader } from '../../../proto/calls/response-reader.ts';
+import { SocketResponseReader } from '../../../proto/calls/socket-response-reader.ts';
 import {
   buildWebSocketFrame,
   callSocket,
@@ -10,7 +10,7 @@ import {
 import { keepPayloadText } from '../receive/payload-bytes.ts';
 import { ExchangeError } from '../transport/http-exchange.ts';
 import { abortGraceMs } from '../transport/long-poll-exchange.ts';
-import { isReceive, type MessageCall, type SocketTry } from '../transport/message-call.ts';
+import { isReceive, type MessageCall, type SocketTry } from '../transport/message-call-types.ts';
 import { callAfter, onAbort } from '../transport/timers.ts';
 
 /** A call without a response. */

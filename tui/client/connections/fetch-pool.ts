@@ -1,5 +1,5 @@
 import { pollHeader } from '../../../proto/http/paths.ts';
-import type { ConnectionPool, PoolRequest, ResponseHandler } from './connection-pool.ts';
+import type { ConnectionPool, PoolRequest, ResponseHandler } from './connection-pool-types.ts';
 
 export type Fetch = (url: string, init: RequestInit) => Promise<Response>;
 

@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { withClock } from '../test/with-clock.ts';
 import { exchangeHttp } from '../transport/http-exchange.ts';
-import type { ConnectionPool } from './connection-pool.ts';
+import type { ConnectionPool } from './connection-pool-types.ts';
 import { RequestLimiter } from './request-limiter.ts';
 
 test("a request's timeout starts when it gets a connection, but its deadline holds while it waits", () =>

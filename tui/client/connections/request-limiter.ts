@@ -1,5 +1,5 @@
 import { atEndOfTick } from '../transport/timers.ts';
-import type { ResponseHandler } from './connection-pool.ts';
+import type { ResponseHandler } from './connection-pool-types.ts';
 
 /** A limit of open requests, and so of their connections. Further requests wait in their order. */
 export class RequestLimiter {

@@ -1,7 +1,12 @@
 import type { Dispatcher } from 'undici/index.js';
 import { limits } from '../../../proto/limits.ts';
 import { exchangeHttp, userAgent } from '../transport/http-exchange.ts';
-import type { ConnectionPool, NodeRoute, PoolRequest, ResponseHandler } from './connection-pool.ts';
+import type {
+  ConnectionPool,
+  NodeRoute,
+  PoolRequest,
+  ResponseHandler,
+} from './connection-pool-types.ts';
 import { ConnectionWatchdog } from './connection-watchdog.ts';
 import { RequestLimiter } from './request-limiter.ts';
 

@@ -2,9 +2,9 @@ import { setTimeout } from 'node:timers/promises';
 import { callSocket } from '../../../proto/calls/websocket-framing.ts';
 import { limits } from '../../../proto/limits.ts';
 import type { HttpResponse } from '../transport/http-exchange.ts';
-import type { NodePool, SocketTry } from '../transport/message-call.ts';
+import type { NodePool, SocketTry } from '../transport/message-call-types.ts';
 import type { CallSocket } from './call-socket.ts';
-import type { PoolRequest, ResponseHandler } from './connection-pool.ts';
+import type { PoolRequest, ResponseHandler } from './connection-pool-types.ts';
 import { hasFakeTimers, type RestPool } from './rest-pool.ts';
 
 /** How long the client stays with REST after a refused upgrade, or when sockets keep breaking. */

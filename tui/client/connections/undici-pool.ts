@@ -10,7 +10,7 @@ import {
   type Connector,
   connectTimeoutMs,
 } from './adaptive-timeout-connectors.ts';
-import type { NodeRoute, OpenPool } from './connection-pool.ts';
+import type { NodeRoute, OpenPool } from './connection-pool-types.ts';
 import { proxyFor } from './env-proxy.ts';
 import { type OpenConnections, RestPool } from './rest-pool.ts';
 import { SocketPool } from './socket-pool.ts';

@@ -2,7 +2,7 @@ import { distrustReasons, identityText } from '../../../proto/http/broker-identi
 import { limits } from '../../../proto/limits.ts';
 import { withoutSecrets } from '../../../proto/shared/text/redact-secrets.ts';
 import { ChasquiError } from '../chasqui-error.ts';
-import type { OpenPool } from '../connections/connection-pool.ts';
+import type { OpenPool } from '../connections/connection-pool-types.ts';
 import { KnownBroker } from './broker-identity.ts';
 import { bestNode, usableNodes } from './choose-node.ts';
 import { isSafeLearnedAddress, type NodeAddress, parseNodeAddress } from './node-address.ts';

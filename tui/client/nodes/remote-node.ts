@@ -1,14 +1,14 @@
 import { distrustReasons, identityHeader } from '../../../proto/http/broker-identity-header.ts';
 import { clusterPaths } from '../../../proto/http/paths.ts';
-import type { OpenPool } from '../connections/connection-pool.ts';
+import type { OpenPool } from '../connections/connection-pool-types.ts';
 import {
   ExchangeError,
   exchangeHttp,
   type HttpResponse,
   userAgent,
 } from '../transport/http-exchange.ts';
-import type { NodePool } from '../transport/message-call.ts';
-import type { RestCall } from '../transport/rest-call.ts';
+import type { NodePool } from '../transport/message-call-types.ts';
+import type { RestCall } from '../transport/rest-call-types.ts';
 import { withTimeout } from '../transport/timers.ts';
 import { isTrusted, type KnownBroker } from './broker-identity.ts';
 import { hasVerifiedTls, type NodeAddress } from './node-address.ts';

@@ -1,14 +1,14 @@
 import type { Delivery, Settled } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
 import { holdScopes } from '../../../proto/nack-hold-types.ts';
-import { type AckOptions, encodeResult } from '../resources/job-results.ts';
+import { type AckOptions, encodeResult } from '../resources/job-result-encoding.ts';
 import { invalidFieldError } from '../send/encode-json.ts';
 import { roundUpDelay } from '../send/round-up-delay.ts';
 import { knownOptions, type MethodUsage } from '../unknown-option-checks.ts';
 import { makeAssignable } from './assignable-getters.ts';
 import { truncateReason } from './failure-text.ts';
 import { PublishedMessage } from './published-message.ts';
-import type { Settlement } from './settlement.ts';
+import type { Settlement } from './settlement-types.ts';
 
 /** The methods of `Heartbeat` that a message calls. */
 interface MessageHeartbeat {

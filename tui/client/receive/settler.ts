@@ -11,7 +11,7 @@ import { callAfter, sleep } from '../transport/timers.ts';
 import { cancellationError } from '../worker/job-run.ts';
 import { canContinueUnder, type DeliveredMessage } from './lease-continuation-rule.ts';
 import { LeaseHeartbeat } from './lease-heartbeat.ts';
-import type { Settlement } from './settlement.ts';
+import type { Settlement } from './settlement-types.ts';
 
 interface Pending {
   settlement: Settlement;

@@ -21,7 +21,7 @@ import { limits } from '../../../proto/limits.ts';
 import type { Reason } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import type { Incident } from '../../../proto/shared/diagnosis/incidents/incident-types.ts';
 import type { ReceiveOptions } from '../receive/fetcher.ts';
-import { type GroupIdentity, RecreatedGroupGuard } from '../receive/group-owner-guard.ts';
+import { type GroupIdentity, RecreatedGroupGuard } from '../receive/recreated-group-guard.ts';
 import type { PayloadValidator } from '../receive/payload-schema.ts';
 import { Prefetcher } from '../receive/prefetcher.ts';
 import { ReceiveLoop } from '../receive/receive-loop.ts';

@@ -1,4 +1,4 @@
-import type { MessageEnd } from '../../../proto/http/message-results.ts';
+import type { MessageEnd } from '../../../proto/http/wait-for-result-schemas.ts';
 import type {
   CorrectionJson,
   CorrectResult,
@@ -17,7 +17,7 @@ import { ResultWaiter, type WaitOptions } from '../send/result-waiter.ts';
 import { type SendResponse, sendResponseOf, withoutOwnRetry } from '../send/send-body.ts';
 import type { Sender } from '../send/sender.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
-import { hasResults } from '../transport/message-call.ts';
+import { hasResults } from '../transport/message-call-types.ts';
 import type { RetryBudgetOptions } from '../transport/retry-budget.ts';
 import type { CallOptions, RestCall } from '../transport/transport.ts';
 import {
@@ -26,7 +26,7 @@ import {
   type MethodUsage,
   refuseUnknownOptions,
 } from '../unknown-option-checks.ts';
-import { decodeEndedMessage, type EndedMessage } from './job-results.ts';
+import { decodeEndedMessage, type EndedMessage } from './job-result-encoding.ts';
 import { GroupMessages } from './receive-settle-browse-calls.ts';
 
 export interface SendOptions extends CallOptions {

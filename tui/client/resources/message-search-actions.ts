@@ -12,7 +12,7 @@ import { ChasquiError } from '../chasqui-error.ts';
 import { printRejection } from '../safe-callbacks.ts';
 import { encodeJson } from '../send/encode-json.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
-import type { CallOptions, RestCall } from '../transport/rest-call.ts';
+import type { CallOptions, RestCall } from '../transport/rest-call-types.ts';
 import { sleep } from '../transport/timers.ts';
 import { callOptions, knownOptions, type MethodUsage } from '../unknown-option-checks.ts';
 import { explainOlderNode } from './older-node-errors.ts';

@@ -1,4 +1,4 @@
-import type { MessageEnd } from '../../../proto/http/message-results.ts';
+import type { MessageEnd } from '../../../proto/http/wait-for-result-schemas.ts';
 import type { CopyRequest, CopyResults } from '../../../proto/http/messages.ts';
 import { queuePaths } from '../../../proto/http/paths.ts';
 import type { CreateQueue, ListQueuesQuery, Queue, QueuePage } from '../../../proto/http/queues.ts';
@@ -22,7 +22,7 @@ import {
   lacksName,
 } from './create-if-not-exists.ts';
 import { Groups } from './groups.ts';
-import { decodeEndedMessage } from './job-results.ts';
+import { decodeEndedMessage } from './job-result-encoding.ts';
 import { explainMissingRoute } from './older-node-errors.ts';
 
 /** The state of a job that was found by its dedup id. */

@@ -27,8 +27,8 @@ import { processName } from '../receive/process-name.ts';
 import { printRejection } from '../safe-callbacks.ts';
 import { encodeJson, invalidFieldError } from '../send/encode-json.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
-import type { MessageCall } from '../transport/message-call.ts';
-import type { CallOptions, InternalCallOptions, RestCall } from '../transport/rest-call.ts';
+import type { MessageCall } from '../transport/message-call-types.ts';
+import type { CallOptions, InternalCallOptions, RestCall } from '../transport/rest-call-types.ts';
 import {
   callOptions,
   knownOptions,

@@ -19,7 +19,7 @@
 // Most programs never cancel. So while no round exists, a send is only recorded in a list, and
 // joins its round when a cancel comes.
 
-import type { CallOptions } from '../transport/rest-call.ts';
+import type { CallOptions } from '../transport/rest-call-types.ts';
 import { waitForEarlierCalls } from './wait-for-earlier-calls.ts';
 
 /** A cancel of an id, and the sends of that id until the next cancel. */

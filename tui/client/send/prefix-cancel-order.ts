@@ -1,4 +1,4 @@
-import type { CallOptions } from '../transport/rest-call.ts';
+import type { CallOptions } from '../transport/rest-call-types.ts';
 import { waitForEarlierCalls } from './wait-for-earlier-calls.ts';
 
 /** A cancel by prefix, for which the later sends to its queue wait. */

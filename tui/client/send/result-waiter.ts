@@ -1,4 +1,8 @@
-import type { EndsRequest, MessageEnd, MessageEnds } from '../../../proto/http/message-results.ts';
+import type {
+  EndsRequest,
+  MessageEnd,
+  MessageEnds,
+} from '../../../proto/http/wait-for-result-schemas.ts';
 import type { Refused } from '../../../proto/http/messages.ts';
 import { messagePaths } from '../../../proto/http/paths.ts';
 import { limits } from '../../../proto/limits.ts';

@@ -1,7 +1,7 @@
 import type { Receipt } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
 import { ChasquiError } from '../chasqui-error.ts';
-import { type EndedMessage, messageEndText } from '../resources/job-results.ts';
+import { type EndedMessage, messageEndText } from '../resources/job-result-encoding.ts';
 import type { Messages } from '../resources/low-level-message-calls.ts';
 import { callSafely } from '../safe-callbacks.ts';
 import { onAbort } from '../transport/timers.ts';

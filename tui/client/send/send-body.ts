@@ -2,7 +2,7 @@ import type { Receipt, ReceiptRun, Refused, SendResults } from '../../../proto/h
 import { encodeBase64, joinPieces, utf8Length } from '../../../proto/shared/bytes.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { ChasquiError } from '../chasqui-error.ts';
-import { hasResults, type MessageResponse } from '../transport/message-call.ts';
+import { hasResults, type MessageResponse } from '../transport/message-call-types.ts';
 import type { EncodedMessage } from './outgoing-message.ts';
 
 /** A message with its position in the sequence of its producer. */

@@ -8,7 +8,7 @@ import { openRequestsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { seededRandom } from '../test/seeded-random.ts';
 import { type AdvanceClock, withClock } from '../test/with-clock.ts';
-import type { MessageCall, MessageResponse } from '../transport/message-call.ts';
+import type { MessageCall, MessageResponse } from '../transport/message-call-types.ts';
 import { nextTick } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import { Sender, type SenderOptions } from './sender.ts';

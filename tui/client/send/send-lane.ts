@@ -46,7 +46,7 @@ import { ChasquiError, errorOfItem } from '../chasqui-error.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
 import { type Backoff, backoffMs, duringFailover } from '../transport/backoff.ts';
 import { LightAbortController, toAbortSignal } from '../transport/light-abort-controller.ts';
-import type { MessageResponse } from '../transport/message-call.ts';
+import type { MessageResponse } from '../transport/message-call-types.ts';
 import { mayHaveHappened, mayWorkOnOtherNode } from '../transport/retry-rules.ts';
 import { atEndOfTick, sleep, unlessAborted } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';

@@ -1,5 +1,5 @@
 import { ChasquiError } from '../chasqui-error.ts';
-import type { CallOptions } from '../transport/rest-call.ts';
+import type { CallOptions } from '../transport/rest-call-types.ts';
 import { withTimeout } from '../transport/timers.ts';
 
 /** The calls that must end before another call starts. */

@@ -10,9 +10,9 @@ import {
   userAgent,
 } from './http-exchange.ts';
 import { exchangeLongPoll } from './long-poll-exchange.ts';
-import type { MessageCall, MessageResponse, SocketTry } from './message-call.ts';
+import type { MessageCall, MessageResponse, SocketTry } from './message-call-types.ts';
 import { type AttemptResult, readResponse } from './read-response.ts';
-import type { RestCall } from './rest-call.ts';
+import type { RestCall } from './rest-call-types.ts';
 import { type AttemptFailure, lostResponseRule } from './retry-rules.ts';
 import { exchangeOnSocket } from './socket-exchange.ts';
 

@@ -4,7 +4,12 @@ import { ChasquiError, missingNameError } from '../chasqui-error.ts';
 import { keepPayloadText } from '../receive/payload-bytes.ts';
 import { printCallbackError } from '../safe-callbacks.ts';
 import type { CarriedCall, FirstTry } from './attempt-runner.ts';
-import { isReceive, type MessageCall, type MessageResponse, restCallOf } from './message-call.ts';
+import {
+  isReceive,
+  type MessageCall,
+  type MessageResponse,
+  restCallOf,
+} from './message-call-types.ts';
 import { isExpiryInDoubt } from './retry-rules.ts';
 import type { TokenSource } from './token-source.ts';
 import type { CallResponse, RestCall, Transport } from './transport.ts';

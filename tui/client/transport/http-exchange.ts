@@ -1,6 +1,6 @@
 import type { Dispatcher } from 'undici/index.js';
 import { joinBytes } from '../../../proto/shared/bytes.ts';
-import type { ConnectionPool, PoolRequest } from '../connections/connection-pool.ts';
+import type { ConnectionPool, PoolRequest } from '../connections/connection-pool-types.ts';
 import type { AbortSignalLike } from './light-abort-controller.ts';
 import { callAfter, onAbort } from './timers.ts';
 

@@ -2,7 +2,7 @@ import { decodeUtf8 } from '../../../proto/shared/bytes.ts';
 import { errorOfProblem, isProblem } from '../chasqui-error.ts';
 import type { HttpResponse } from './http-exchange.ts';
 import { proxyFailure, unknownPathFailure } from './proxy-response.ts';
-import type { CallResponse, RestCall } from './rest-call.ts';
+import type { CallResponse, RestCall } from './rest-call-types.ts';
 import { type AttemptFailure, retryRules } from './retry-rules.ts';
 
 /** The result of a successful attempt. */

@@ -1,6 +1,6 @@
 import { limits } from '../../../proto/limits.ts';
 import { ExchangeError, type HttpResponse } from './http-exchange.ts';
-import type { NodePool, SocketTry } from './message-call.ts';
+import type { NodePool, SocketTry } from './message-call-types.ts';
 import { callAfter, onAbort } from './timers.ts';
 
 /** The result of a call, as a socket has parsed it. */

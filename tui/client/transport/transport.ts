@@ -49,13 +49,13 @@ import {
 } from './attempt-runner.ts';
 import { type Backoff, backoffMs, duringFailover } from './backoff.ts';
 import { ExchangeError } from './http-exchange.ts';
-import type { MessageCall, MessageResponse } from './message-call.ts';
+import type { MessageCall, MessageResponse } from './message-call-types.ts';
 import { isSuccess, parseBody } from './read-response.ts';
-import { type CallResponse, callFields, type RestCall } from './rest-call.ts';
+import { type CallResponse, callFields, type RestCall } from './rest-call-types.ts';
 import { type AttemptFailure, isExpiryInDoubt } from './retry-rules.ts';
 import { sleep } from './timers.ts';
 
-export type { CallOptions, CallResponse, RestCall } from './rest-call.ts';
+export type { CallOptions, CallResponse, RestCall } from './rest-call-types.ts';
 
 /** A failed request, passed to `onRetry` before it is retried. */
 export interface Retry {

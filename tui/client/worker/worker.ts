@@ -6,7 +6,7 @@ import type { LeaseHeartbeat } from '../receive/lease-heartbeat.ts';
 import { type Prefetcher, releaseAll } from '../receive/prefetcher.ts';
 import { ReceivedMessage, requireIntegerInRange } from '../receive/received-message.ts';
 import type { Settler } from '../receive/settler.ts';
-import type { AckOptions } from '../resources/job-results.ts';
+import type { AckOptions } from '../resources/job-result-encoding.ts';
 import { releaseTimeoutMs } from '../resources/receive-settle-browse-calls.ts';
 import { invalidFieldError } from '../send/encode-json.ts';
 import { traceJob } from '../tracing.ts';

@@ -1,4 +1,4 @@
-import { optionName } from '../../text/option-text.ts';
+import { optionName } from '../../text/format-option-values.ts';
 import { type AnyCommand, nounAndVerb, optionsOf } from '../command.ts';
 import type { ResourceNameKind } from '../option.ts';
 

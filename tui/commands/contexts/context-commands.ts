@@ -6,7 +6,7 @@ import { type CommandErrorCode, usageError } from '../command-error.ts';
 import { confirmFlag } from '../confirm.ts';
 import { choice, flag, many, one, text } from '../option.ts';
 import { table, text as textView } from '../print/output-view.ts';
-import { findContext, markContext, newContext } from './manage-contexts.ts';
+import { findContext, markContext, newContext } from './validate-and-edit-context.ts';
 
 export const ls = defineCommand({
   name: 'context ls',

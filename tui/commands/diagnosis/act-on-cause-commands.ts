@@ -1,6 +1,6 @@
 // The commands that act on all queues and subscriptions of one cause.
 
-import { failingMin } from '../../../proto/shared/diagnosis/groups/failed-attempts.ts';
+import { failingMin } from '../../../proto/shared/diagnosis/groups/failed-attempt-rules.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import type { AffectedGroup, BrokerCause, Chasqui } from '../../client/client.ts';
 import { ChasquiError } from '../../client/internal.ts';

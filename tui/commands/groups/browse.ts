@@ -9,7 +9,7 @@ import { searchOption } from '../common-options.ts';
 import { decodingOptions, payloadColumn } from '../messages/decoding-options.ts';
 import { choice, integer } from '../option.ts';
 import { type TableColumn, table } from '../print/output-view.ts';
-import { searchWithProgress } from '../print/search-progress.ts';
+import { searchWithProgress } from '../print/search-with-progress.ts';
 import type { GroupKind } from './group-kind.ts';
 import { reportOtherMatches } from './postponed-matches-hint.ts';
 

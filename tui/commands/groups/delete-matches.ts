@@ -6,7 +6,7 @@ import type { CommandContext } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { planOnce, requirePermission } from '../confirm.ts';
 import { ProgressLine } from '../print/progress-line.ts';
-import { printNoMatchAdvice } from '../print/search-progress.ts';
+import { printNoMatchAdvice } from '../print/search-with-progress.ts';
 import { countMatches, requiredSearch } from './count-matches.ts';
 import type { GroupKind } from './group-kind.ts';
 import { warnIneffectiveTerms, withIneffectiveTerms } from './search-term-warnings.ts';

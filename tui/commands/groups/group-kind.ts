@@ -7,7 +7,7 @@ import { hasErrorCode } from '../../operations/has-error-code.ts';
 import { type GroupDescription, unsettledCount } from '../../operations/unsettled-count.ts';
 import { duplicatesText } from '../../text/duplicates-text.ts';
 import { ackTimeText, ageText, bytesText, countText, rateText } from '../../text/number-text.ts';
-import { optionDetails } from '../../text/option-text.ts';
+import { optionDetails } from '../../text/format-option-values.ts';
 import { ruleText } from '../../text/postponement-text.ts';
 import type { CommandContext } from '../command.ts';
 import { optionColumns } from '../flags-from-option-tables.ts';

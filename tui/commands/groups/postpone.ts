@@ -26,7 +26,7 @@ import { connectionTargetOf } from '../connection/connection-target.ts';
 import { duration, flag, integer, type Option, repeated } from '../option.ts';
 import { text } from '../print/output-view.ts';
 import { ProgressLine } from '../print/progress-line.ts';
-import { printNoMatchAdvice } from '../print/search-progress.ts';
+import { printNoMatchAdvice } from '../print/search-with-progress.ts';
 import { needsPermission } from '../resource-commands.ts';
 import { countEachSearch, requiredSearch, requiredSearchOption } from './count-matches.ts';
 import type { GroupKind } from './group-kind.ts';

@@ -19,7 +19,7 @@ import {
   deletionQuestion,
   selectionOf,
 } from './delete-matches.ts';
-import { warnRetainedPayloads } from './deleted-payload-warning.ts';
+import { warnRetainedPayloads } from './remaining-payload-warning.ts';
 import type { GroupKind } from './group-kind.ts';
 import { reportOtherMatches } from './postponed-matches-hint.ts';
 import { listedByName, withIneffectiveTerms } from './search-term-warnings.ts';

@@ -9,7 +9,7 @@ import { searchOption } from '../common-options.ts';
 import { any, flag, type Option } from '../option.ts';
 import { text } from '../print/output-view.ts';
 import { ProgressLine } from '../print/progress-line.ts';
-import { printNoMatchAdvice } from '../print/search-progress.ts';
+import { printNoMatchAdvice } from '../print/search-with-progress.ts';
 import { needsPermission } from '../resource-commands.ts';
 import type { GroupKind } from './group-kind.ts';
 import { warnIneffectiveTerms, withIneffectiveTerms } from './search-term-warnings.ts';

@@ -6,7 +6,7 @@ import type { MessageStatus, Receipt } from '../../client/client.ts';
 import { payloadBytes } from '../../client/internal.ts';
 import { hasErrorCode } from '../../operations/has-error-code.ts';
 import { omitUndefined } from '../../operations/omit-undefined.ts';
-import { headerLines } from '../../text/option-text.ts';
+import { headerLines } from '../../text/format-option-values.ts';
 import { isJson, utf8Of } from '../../text/payload-text.ts';
 import { type CommandContext, defineCommand, type TypedValues } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
@@ -21,7 +21,7 @@ import { describeError } from '../print/describe-error.ts';
 import { text } from '../print/output-view.ts';
 import type { RefusedItem } from '../print/report-error.ts';
 import { needsPermission } from '../resource-commands.ts';
-import { warnRetainedPayloads } from './deleted-payload-warning.ts';
+import { warnRetainedPayloads } from './remaining-payload-warning.ts';
 import type { GroupKind } from './group-kind.ts';
 import { fetchDeadLetter } from './purge-pause-delete-commands.ts';
 import {

@@ -4,7 +4,7 @@ import {
   type Partitioned,
   partitionsOf,
   placementTexts,
-} from '../../operations/cluster/replica-placement.ts';
+} from '../../operations/cluster/replica-placement-text.ts';
 import { type CommandContext, isHumanReadable } from '../command.ts';
 
 /** The time after which `info` prints its other rows without the cluster's status. */

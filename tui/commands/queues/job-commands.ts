@@ -4,7 +4,7 @@ import { stateWord } from '../../text/postponement-text.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { confirmFlag, planOnce } from '../confirm.ts';
-import { warnRetainedPayloads } from '../groups/deleted-payload-warning.ts';
+import { warnRetainedPayloads } from '../groups/remaining-payload-warning.ts';
 import { one, optional, text as textOption } from '../option.ts';
 import { text } from '../print/output-view.ts';
 

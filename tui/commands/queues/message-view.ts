@@ -9,7 +9,7 @@ import type {
 import { payloadBytes } from '../../client/internal.ts';
 import type { DecodingChoice } from '../../payloads/decode-payload.ts';
 import { decodedText, readableSummary } from '../../payloads/decoded-text.ts';
-import { optionDetails } from '../../text/option-text.ts';
+import { optionDetails } from '../../text/format-option-values.ts';
 import { payloadText } from '../../text/payload-text.ts';
 import { safeText } from '../../text/safe-text.ts';
 import { unwrapPayload } from '../../text/unwrap-base64-json.ts';

@@ -1,7 +1,7 @@
 // The settings of a node that name a CA. Each takes a file or PEM text.
 import { isDatabaseUrl } from '../../../proto/shared/text/database-url.ts';
 import { brokenPemText, certificatesOf, isPemText } from '../../../proto/shared/text/pem-text.ts';
-import { optionName } from '../../text/option-text.ts';
+import { optionName } from '../../text/format-option-values.ts';
 import { usageError } from '../command-error.ts';
 import { type Env, expandHome } from './env-and-config-file.ts';
 

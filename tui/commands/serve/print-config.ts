@@ -1,5 +1,5 @@
 import { withoutPemText } from '../../../proto/shared/text/pem-text.ts';
-import { optionName } from '../../text/option-text.ts';
+import { optionName } from '../../text/format-option-values.ts';
 import { withoutPassword } from '../storage/redact-password.ts';
 import { serveOptions } from '../up/serve-arguments.ts';
 import { standaloneUrl } from './cluster-options.ts';

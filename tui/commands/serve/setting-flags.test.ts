@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type SettingSpec, settingTable } from '../../../proto/node-settings.ts';
-import { optionName } from '../../text/option-text.ts';
+import { optionName } from '../../text/format-option-values.ts';
 import { serveArguments } from '../up/serve-arguments.ts';
 import { secretVariable } from './cluster-options.ts';
 import { variableName } from './env-and-config-file.ts';

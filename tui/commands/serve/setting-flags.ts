@@ -12,7 +12,7 @@ import {
   settingTable,
 } from '../../../proto/node-settings.ts';
 import { withoutSecrets } from '../../../proto/shared/text/redact-secrets.ts';
-import { optionName } from '../../text/option-text.ts';
+import { optionName } from '../../text/format-option-values.ts';
 import { usageError } from '../command-error.ts';
 import { sortByHeading } from '../help-groups.ts';
 import {

@@ -8,7 +8,7 @@ import { DataPartitionState } from '../../../broker/core/groups/data-partition-s
 import { PartitionLog } from '../../../broker/core/log/partition-log.ts';
 import type { StateMachine } from '../../../broker/core/log/state-machine.ts';
 import { startNode } from '../../../broker/main.ts';
-import { storedLog } from '../../../broker/runtime/store/stored-rows.ts';
+import { storedLog } from '../../../broker/runtime/store/read-stored-log.ts';
 import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-directory.ts';
 import { testNodeSettings, withNode } from '../../../broker/test/rig/with-node.ts';
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';

@@ -11,7 +11,7 @@ import { omitUndefined } from '../../operations/omit-undefined.ts';
 import { type PageRequest, paginate } from '../../operations/paginate.ts';
 import { duplicatesText } from '../../text/duplicates-text.ts';
 import { ageText, bytesText, countText, rateText } from '../../text/number-text.ts';
-import { optionDetails } from '../../text/option-text.ts';
+import { optionDetails } from '../../text/format-option-values.ts';
 import { safeText } from '../../text/safe-text.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
@@ -19,7 +19,7 @@ import { searchOption } from '../common-options.ts';
 import { confirmFlag } from '../confirm.ts';
 import { tailCommand } from '../feed/tail-command.ts';
 import { optionColumns } from '../flags-from-option-tables.ts';
-import { warnRetainedPayloads } from '../groups/deleted-payload-warning.ts';
+import { warnRetainedPayloads } from '../groups/remaining-payload-warning.ts';
 import { decodingOptions, payloadColumn } from '../messages/decoding-options.ts';
 import {
   normalizeAddress,
@@ -34,7 +34,7 @@ import { type Argument, flag, integer, type Option, one, text as textOption } fr
 import { parseTimestamp, parseUnixTime } from '../parse/timestamp.ts';
 import { details, table, text } from '../print/output-view.ts';
 import { placementRows } from '../print/placement-rows.ts';
-import { searchWithProgress } from '../print/search-progress.ts';
+import { searchWithProgress } from '../print/search-with-progress.ts';
 import { type CreatableKind, needsPermission, type ResourceKind } from '../resource-commands.ts';
 import { planDeletion } from './deletion-plan.ts';
 

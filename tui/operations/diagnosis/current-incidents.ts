@@ -1,6 +1,6 @@
 // The broker's current incidents, as `chasqui why` and home list them.
 
-import { byHarm } from '../../../proto/shared/diagnosis/cause-effects.ts';
+import { byHarm } from '../../../proto/shared/diagnosis/cause-harm-ranking.ts';
 import { devicesText } from '../../../proto/shared/diagnosis/client-causes.ts';
 import { type FoundCause, nodeRowOf } from '../../../proto/shared/diagnosis/cluster/node-causes.ts';
 import { groupCount, groupKey } from '../../../proto/shared/diagnosis/incidents/affected-groups.ts';

@@ -29,7 +29,7 @@ import { keyLabel } from '../terminal/input-events.ts';
 import { type Line, lineWidth, paragraph, paragraphWith, span } from '../terminal/styled-line.ts';
 import { textWidth } from '../terminal/text-width.ts';
 import type { StyleToken } from '../terminal/theme.ts';
-import { dataSafetyOf } from '../views/cluster/data-safety.ts';
+import { dataSafetyOf } from '../views/cluster/data-safety-text.ts';
 import { readChart } from '../views/queues/chart-pane.ts';
 import { adviceText } from './advice-text.ts';
 import { incidentRepairs, openIncidentAction, readIncidentReport } from './incident-actions.ts';

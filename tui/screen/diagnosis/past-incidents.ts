@@ -17,7 +17,7 @@ import {
 } from '../../text/past-incident-text.ts';
 import type { PollCall, PollResult } from '../data-poller.ts';
 import { keysOf } from '../key-bindings.ts';
-import { type ListColumn, nameColumn } from '../lists/columns.ts';
+import { type ListColumn, nameColumn } from '../lists/draw-table.ts';
 import { List } from '../lists/list.ts';
 import { TextPane } from '../lists/text-pane.ts';
 import { type GroupName, groupClient } from '../messages/message-model.ts';

@@ -4,7 +4,7 @@
 // follows counts that keep changing. So a row gets its own id here, and passes it to the incident
 // that continues it. The cursor therefore stays on an incident for as long as that lasts.
 
-import { effects } from '../../../proto/shared/diagnosis/cause-effects.ts';
+import { effects } from '../../../proto/shared/diagnosis/cause-harm-ranking.ts';
 import { effectOf } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import { groupCount, groupKey } from '../../../proto/shared/diagnosis/incidents/affected-groups.ts';
 import { incidentGroupsOf } from '../../../proto/shared/diagnosis/incidents/current-incidents.ts';

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { HarmClass } from '../../../proto/shared/diagnosis/cause-effects.ts';
+import type { HarmClass } from '../../../proto/shared/diagnosis/cause-harm-ranking.ts';
 import type { GroupHealth } from '../../../proto/shared/diagnosis/groups/health-facts.ts';
 import {
   causes,

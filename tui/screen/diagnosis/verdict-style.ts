@@ -1,5 +1,5 @@
 import { adviceOf, anyQueue } from '../../../proto/shared/diagnosis/advice.ts';
-import { effects, type HarmClass } from '../../../proto/shared/diagnosis/cause-effects.ts';
+import { effects, type HarmClass } from '../../../proto/shared/diagnosis/cause-harm-ranking.ts';
 import {
   causes,
   effectOf,

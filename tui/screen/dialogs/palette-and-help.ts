@@ -1,7 +1,7 @@
 // The two dialogs that find an action by typing: the palette (`:`) and the help (`?`).
 import { type CommandFormName, commandForms } from '../../commands/command-form-registry.ts';
 import { keysOf, keyTable, noEffectText } from '../key-bindings.ts';
-import { type ListColumn, tableLines } from '../lists/columns.ts';
+import { type ListColumn, tableLines } from '../lists/draw-table.ts';
 import { addToHistory, compileSearch } from '../lists/search-and-prompt.ts';
 import { TextPane } from '../lists/text-pane.ts';
 import { moveActions, type Pane, type ScreenAction } from '../page.ts';

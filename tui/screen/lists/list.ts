@@ -17,7 +17,7 @@ import {
 } from '../terminal/styled-line.ts';
 import { truncateText } from '../terminal/text-width.ts';
 import type { StyleToken } from '../terminal/theme.ts';
-import { type ListColumn, tableLines, zeroSign } from './columns.ts';
+import { type ListColumn, tableLines, zeroSign } from './draw-table.ts';
 import { emptyListLines } from './empty-list.ts';
 import { MarkedRows } from './marked-rows.ts';
 import { compileSearch, openPrompt, underlineMatches } from './search-and-prompt.ts';

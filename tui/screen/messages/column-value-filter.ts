@@ -1,5 +1,5 @@
 import { thousandsText } from '../../text/number-text.ts';
-import { zeroSign } from '../lists/columns.ts';
+import { zeroSign } from '../lists/draw-table.ts';
 import type { List } from '../lists/list.ts';
 import type { ScreenAction } from '../page.ts';
 import { justify, type Line, lineWidth, span } from '../terminal/styled-line.ts';

@@ -1,6 +1,6 @@
 import { thousandsText, zoneSuffix } from '../../text/number-text.ts';
 import { errorText } from '../broker-connection.ts';
-import type { ListColumn } from '../lists/columns.ts';
+import type { ListColumn } from '../lists/draw-table.ts';
 import { type Page, type Pane, type PlacedPane, placePanes, type ScreenAction } from '../page.ts';
 import type { Screen } from '../screen.ts';
 import { type Area, splitRows } from '../terminal/areas-and-borders.ts';

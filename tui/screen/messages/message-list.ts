@@ -11,7 +11,7 @@ import {
   timeOfDayText,
 } from '../../text/number-text.ts';
 import type { PollResult } from '../data-poller.ts';
-import { countCell, type ListColumn } from '../lists/columns.ts';
+import { countCell, type ListColumn } from '../lists/draw-table.ts';
 import { List, type ListSpec } from '../lists/list.ts';
 import { underlineMatches } from '../lists/search-and-prompt.ts';
 import { type Pane, type PlacedPane, placePanes, type ScreenAction } from '../page.ts';

@@ -1,5 +1,5 @@
 import { searchTerm } from '../../../proto/shared/text/search/search-term.ts';
-import type { ListColumn } from '../lists/columns.ts';
+import type { ListColumn } from '../lists/draw-table.ts';
 import { textWidth } from '../terminal/text-width.ts';
 import type { ShownMessage } from './message-model.ts';
 import {

@@ -13,7 +13,7 @@ import {
   refuseWhileSaving,
   type SaveRecord,
   saveJobName,
-} from './unsaved-warning.ts';
+} from './delete-after-save-guard.ts';
 import { checkNewFile, writePrivateFile } from './write-private-file.ts';
 
 /** The most messages in one file. Their ids stay in memory. */

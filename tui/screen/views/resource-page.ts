@@ -15,7 +15,7 @@ import type { PollCall } from '../data-poller.ts';
 import { advisedKeys, worstFirst, worstStyle } from '../diagnosis/verdict-style.ts';
 import { isCommandName } from '../dialogs/palette-commands.ts';
 import type { KeyMeaning } from '../key-bindings.ts';
-import { type ListColumn, nameColumn, zeroSign } from '../lists/columns.ts';
+import { type ListColumn, nameColumn, zeroSign } from '../lists/draw-table.ts';
 import type { List, RowsQuery } from '../lists/list.ts';
 import { TextPane } from '../lists/text-pane.ts';
 import type { MessageList } from '../messages/message-list.ts';

@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { aloneTimeline } from './cluster-timeline.ts';
 import { surveyStores } from './combine-store-reports.ts';
-import type { StoreReport } from './store-report.ts';
+import type { StoreReport } from './store-report-types.ts';
 import {
   cluster,
   emptyReportOf,

@@ -3,7 +3,7 @@ import { newestSettings, type ReplicationSettings } from '../replica/raise-repli
 import type { ClusterRecord, PartitionRevival, Timeline } from './cluster-timeline.ts';
 import { isRestored, newestRecords } from './member-metadata.ts';
 import { type CoordinatorView, staleReplicasOf } from './store-admission.ts';
-import type { StoreReport } from './store-report.ts';
+import type { StoreReport } from './store-report-types.ts';
 
 /** A recovery cannot go ahead. The message tells the operator why, and what to do. */
 export class RecoveryRefusal extends Error {

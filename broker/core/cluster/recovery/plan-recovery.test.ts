@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { member } from '../replica/test/replica-rig.ts';
 import { lostPartitions, planRecovery, type RecoveryPlan } from './plan-recovery.ts';
-import type { ReplicaContent, ReportedDefinition, StoreReport } from './store-report.ts';
+import type { ReplicaContent, ReportedDefinition, StoreReport } from './store-report-types.ts';
 import {
   cluster,
   contentOf,

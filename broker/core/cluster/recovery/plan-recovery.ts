@@ -21,7 +21,7 @@ import {
 import { isRestored } from './member-metadata.ts';
 import { commonEnd, hasAllCommitted, rankReplicas } from './rank-replicas.ts';
 import { type CoordinatorView, isLost, type RecoveryRequest } from './store-admission.ts';
-import type { ReplicaReport, ReportedDefinition, StoreReport } from './store-report.ts';
+import type { ReplicaReport, ReportedDefinition, StoreReport } from './store-report-types.ts';
 
 /** The decision for one partition. */
 export interface PartitionPlan {

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { commonEnd, hasAllCommitted, rankReplicas } from './rank-replicas.ts';
-import type { ReplicaReport } from './store-report.ts';
+import type { ReplicaReport } from './store-report-types.ts';
 import { replicaOf } from './test/reports.ts';
 
 /** The names of the replicas, the best first. */

@@ -1,5 +1,5 @@
 import { compareLogs, type LogReport } from '../controller/elect-leader.ts';
-import type { ReplicaReport, ReportedEpoch } from './store-report.ts';
+import type { ReplicaReport, ReportedEpoch } from './store-report-types.ts';
 
 /** The offset up to which two replicas of a partition are equal. */
 export function commonEnd(one: ReplicaReport, other: ReplicaReport): number {

@@ -1,7 +1,7 @@
 // The history of recent attempts. It is in the memory of a partition's leader only, and delivery
 // never uses it.
 import { causeIdOf, errorLine } from '../../../../proto/shared/diagnosis/error-pattern.ts';
-import { recentDeadMs } from '../../../../proto/shared/diagnosis/groups/failed-attempts.ts';
+import { recentDeadMs } from '../../../../proto/shared/diagnosis/groups/failed-attempt-rules.ts';
 import { type WorkerIdentity, workerKey } from '../../../../proto/shared/diagnosis/worker-name.ts';
 import type { Lease } from '../../dispatch/leases/lease.ts';
 import type { StateRow } from '../../groups/message-state-table.ts';

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { isFailing } from '../../../../proto/shared/diagnosis/groups/failed-attempts.ts';
+import { isFailing } from '../../../../proto/shared/diagnosis/groups/failed-attempt-rules.ts';
 import type { GroupHealth } from '../../../../proto/shared/diagnosis/groups/health-facts.ts';
 import { shareOf } from '../test/random-queues.ts';
 import { FailureRatio } from './failure-ratio.ts';

@@ -11,12 +11,12 @@ import {
   failedPercent,
   isDeadLettering,
   isFailing,
-} from '../../../../proto/shared/diagnosis/groups/failed-attempts.ts';
+} from '../../../../proto/shared/diagnosis/groups/failed-attempt-rules.ts';
 import type { GroupHealth } from '../../../../proto/shared/diagnosis/groups/health-facts.ts';
 import {
   changeDates,
   type LoadChanges,
-} from '../../../../proto/shared/diagnosis/groups/load-changes.ts';
+} from '../../../../proto/shared/diagnosis/groups/load-change-facts.ts';
 import {
   type Cause,
   type Reason,

@@ -9,7 +9,7 @@ import {
   changeDates,
   changeFacts,
   type LoadChanges,
-} from '../../../../proto/shared/diagnosis/groups/load-changes.ts';
+} from '../../../../proto/shared/diagnosis/groups/load-change-facts.ts';
 import type { StoredIncident } from '../../groups/incident-records.ts';
 
 /** The result of an inspection, in the form of the REST response. */

@@ -3,7 +3,7 @@
 
 import { msOf } from '../../../../proto/shared/diagnosis/format-text.ts';
 import type { Symptoms } from '../../../../proto/shared/diagnosis/groups/health-facts.ts';
-import type { LoadChanges } from '../../../../proto/shared/diagnosis/groups/load-changes.ts';
+import type { LoadChanges } from '../../../../proto/shared/diagnosis/groups/load-change-facts.ts';
 import { openIncident, type StoredIncident } from '../../groups/incident-records.ts';
 import { type PartitionWork, presentStats } from '../trends/detect-changes.ts';
 import { statsIn } from './merge-stored-findings.ts';

@@ -1,7 +1,7 @@
 // The start of each effect in a queue or subscription. A verdict cannot tell it: its dates are
 // those of the oldest or the newest message, and move on. Only late and failing queues have a
 // record, so the leader also remembers when a survey first saw each effect.
-import type { CauseEffect } from '../../../../proto/shared/diagnosis/cause-effects.ts';
+import type { CauseEffect } from '../../../../proto/shared/diagnosis/cause-harm-ranking.ts';
 import { msOf } from '../../../../proto/shared/diagnosis/format-text.ts';
 import { groupLatenessOf } from '../../../../proto/shared/diagnosis/groups/count-waiting-messages.ts';
 import type { GroupHealth } from '../../../../proto/shared/diagnosis/groups/health-facts.ts';

@@ -17,7 +17,7 @@ import {
   spreadOver,
   type WaitQuestion,
   type WaitSample,
-} from '../waits/wait-sample.ts';
+} from '../waits/waiting-and-running-sample.ts';
 import type { Attempt, Job, SimulatedQueue } from './simulated-queue.ts';
 
 export function messageOf({ name, key, sender, headers, payload }: Job): IMessage {

@@ -6,7 +6,7 @@ import {
   type Lateness,
   latenessOf,
 } from '../../../../proto/shared/diagnosis/groups/lateness.ts';
-import type { LoadChanges } from '../../../../proto/shared/diagnosis/groups/load-changes.ts';
+import type { LoadChanges } from '../../../../proto/shared/diagnosis/groups/load-change-facts.ts';
 import { detectChanges } from '../trends/detect-changes.ts';
 import { PartitionTimings } from '../trends/group-timings.ts';
 import { waitSignalsOf, workerContactOf } from '../trends/lateness-signals.ts';

@@ -1,7 +1,7 @@
 // Counts each trait in two sets of messages: values and present fields, and also ranges, types and
 // missing fields.
 import type { Steps } from '../../../../proto/shared/stepwise-work.ts';
-import { rangesOf } from './number-ranges.ts';
+import { rangesOf } from './find-separating-ranges.ts';
 import { countHaving, isFieldTerm, type MessageTerms, rangeOf } from './trait-predicates.ts';
 
 /** The counts by term. `limits` is set for a range: the number of limits that were tried. */

@@ -9,7 +9,7 @@ import { instantOf } from '../../../../proto/shared/diagnosis/format-text.ts';
 import {
   changeDates,
   type LoadChanges,
-} from '../../../../proto/shared/diagnosis/groups/load-changes.ts';
+} from '../../../../proto/shared/diagnosis/groups/load-change-facts.ts';
 import { sumOf } from '../../../../proto/shared/sum.ts';
 import {
   backlogGrowthPeriod,

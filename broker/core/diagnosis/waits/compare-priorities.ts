@@ -6,11 +6,11 @@
 
 import { limits } from '../../../../proto/limits.ts';
 import type { WaitFinding } from '../../../../proto/shared/diagnosis/comparison/wait-findings.ts';
-import { noiseMs } from '../../../../proto/shared/diagnosis/groups/load-changes.ts';
+import { noiseMs } from '../../../../proto/shared/diagnosis/groups/load-change-facts.ts';
 import { sumOf } from '../../../../proto/shared/sum.ts';
 import { coverageMin } from '../traits/suspect-traits.ts';
 import { hasTrait, lacksTrait, type MessageTerms, priorityOf } from '../traits/trait-predicates.ts';
-import type { SampledRun, Shortage } from './wait-sample.ts';
+import type { SampledRun, Shortage } from './waiting-and-running-sample.ts';
 
 /** The jobs from `priority` upwards, which starve the others. */
 export interface Starvation {

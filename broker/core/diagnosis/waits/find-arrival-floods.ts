@@ -16,7 +16,7 @@ import {
   shareHaving,
   valueIn,
 } from '../traits/trait-predicates.ts';
-import type { SampledSet, WaitQuestion } from './wait-sample.ts';
+import type { SampledSet, WaitQuestion } from './waiting-and-running-sample.ts';
 
 export interface Flood {
   readonly term: string;

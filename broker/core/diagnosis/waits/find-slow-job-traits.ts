@@ -5,10 +5,10 @@
 // earlier jobs. It is named only if it has slowed down much more than the other jobs, or has become
 // much more common.
 
-import { noiseMs } from '../../../../proto/shared/diagnosis/groups/load-changes.ts';
+import { noiseMs } from '../../../../proto/shared/diagnosis/groups/load-change-facts.ts';
 import type { Steps } from '../../../../proto/shared/stepwise-work.ts';
 import { sumOf } from '../../../../proto/shared/sum.ts';
-import { medianOf } from '../traits/number-ranges.ts';
+import { medianOf } from '../traits/find-separating-ranges.ts';
 import { failuresMin } from '../traits/significance.ts';
 import {
   correlatedTermsOf,
@@ -24,7 +24,7 @@ import {
   lacksTrait,
   type MessageTerms,
 } from '../traits/trait-predicates.ts';
-import type { SampledRun } from './wait-sample.ts';
+import type { SampledRun } from './waiting-and-running-sample.ts';
 
 export type ComparedRun = MessageTerms & SampledRun;
 

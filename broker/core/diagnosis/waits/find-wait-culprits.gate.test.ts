@@ -18,7 +18,7 @@ import {
 import { between, type Random, shareOf } from '../test/random-queues.ts';
 import { replay } from '../test/replay-timings.ts';
 import { type SimulatedQueue, simulate, start } from '../test/simulated-queue.ts';
-import { questionOf } from './wait-sample.ts';
+import { questionOf } from './waiting-and-running-sample.ts';
 
 const runs = Number(process.env.RUNS ?? 10);
 const repeat = `To repeat it: SEED=${process.env.SEED ?? 1} RUNS=${runs} npm test -- find-wait-culprits`;

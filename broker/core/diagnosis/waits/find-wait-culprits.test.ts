@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { instantOf } from '../../../../proto/shared/diagnosis/format-text.ts';
 import { findingsIn } from '../test/diagnose-simulated.ts';
 import { type Content, type QueuePlan, simulate, start } from '../test/simulated-queue.ts';
-import { questionOf, type WaitQuestion } from './wait-sample.ts';
+import { questionOf, type WaitQuestion } from './waiting-and-running-sample.ts';
 
 const changeAt = start + 100_000;
 const now = changeAt + 100_000;

@@ -53,7 +53,7 @@ import {
   type SampledSet,
   type WaitQuestion,
   type WaitSample,
-} from './wait-sample.ts';
+} from './waiting-and-running-sample.ts';
 
 /** A sample that should have so many other messages, and has none, shows that they have stopped. */
 const othersExpectedMin = 5;

@@ -2,7 +2,7 @@ import { GroupState } from '../../../../proto/log/protobuf-types.ts';
 import { keptIdsCutOf } from '../../dedup/acked-ids.ts';
 import type { MessageEndObserver } from '../../log/prunable-entries.ts';
 import { EndedIntervals, IntervalSet } from '../../packed/interval-set.ts';
-import { decodePostponeRule, encodePostponeRule } from '../../postpone/postpone-rule.ts';
+import { decodePostponeRule, encodePostponeRule } from '../../postpone/stored-postpone-rule.ts';
 import { DeliveryGroup, type Seek } from '../delivery-group.ts';
 import { decodeDefinition, encodeDefinition, type GroupDefinition } from '../group-definition.ts';
 import { GroupStateTables, type StateTableKind, stateTableKinds } from '../group-state-tables.ts';

@@ -8,7 +8,7 @@ import {
 import { RateMeter } from '../../dispatch/rate-meter.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import type { DeadLetterExpiry } from '../expiry/dead-letter-expiry.ts';
-import type { HoldBypassHandler } from '../holds/hold-handler.ts';
+import type { HoldBypassHandler } from '../holds/hold-bypass-handler.ts';
 import type { LeaderContext } from '../leader-context.ts';
 import { LeaderPart } from '../leader-part.ts';
 import { TrafficStats } from './traffic-stats.ts';

@@ -1,4 +1,4 @@
-// The search for the messages that pass a hold (`hold-handler.ts`).
+// The search for the messages that pass a hold (`hold-bypass-handler.ts`).
 //
 // Only the log has the publish times, and a backlog may be far too large to read. The group's time
 // to live ends oldest first, so the search walks through the backlog only while messages pass. For

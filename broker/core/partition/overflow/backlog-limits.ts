@@ -8,7 +8,7 @@ import { sumOf } from '../../../../proto/shared/sum.ts';
 import type { EndingMessage } from '../../dispatch/leases/lease.ts';
 import { type DataPartitionState, messageSize } from '../../groups/data-partition-state.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
-import type { MessageAmount } from '../../groups/miscount-repair.ts';
+import type { MessageAmount } from '../../groups/miscounted-group-rules.ts';
 import type { PartitionLog } from '../../log/partition-log.ts';
 import { EvictionPicker } from './eviction-picker.ts';
 

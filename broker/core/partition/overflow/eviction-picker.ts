@@ -1,7 +1,7 @@
 import { limits } from '../../../../proto/limits.ts';
 import type { EndingMessage } from '../../dispatch/leases/lease.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
-import type { MessageAmount } from '../../groups/miscount-repair.ts';
+import type { MessageAmount } from '../../groups/miscounted-group-rules.ts';
 import { postponedAt, postponedFrom } from '../../postpone/postponed-state-lookups.ts';
 
 interface Prioritized extends EndingMessage {

@@ -3,7 +3,7 @@ import type { EndingMessage } from '../../dispatch/leases/lease.ts';
 import type { DeliveryCandidate } from '../../dispatch/next-offsets-buffer.ts';
 import { messageSize } from '../../groups/data-partition-state.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
-import type { MessageAmount } from '../../groups/miscount-repair.ts';
+import type { MessageAmount } from '../../groups/miscounted-group-rules.ts';
 import type { OffsetRun } from '../../groups/offset-index.ts';
 import type {
   InputOf,

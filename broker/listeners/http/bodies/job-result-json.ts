@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { findValues, isJsonContent } from '../../../../proto/shared/text/json/json-scan.ts';
-import type { EndedMessage, Ends } from '../../../router/messages/result-types.ts';
+import type { EndedMessage, Ends } from '../../../router/messages/job-result-types.ts';
 
 /**
  * Replaces each JSON result in a parsed settle request by its bytes in `json`. Parsing loses the

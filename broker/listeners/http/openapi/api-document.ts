@@ -11,7 +11,7 @@ import * as feeds from '../../../../proto/http/feeds.ts';
 import * as finished from '../../../../proto/http/finished-messages.ts';
 import * as access from '../../../../proto/http/grants-and-tokens.ts';
 import * as incidents from '../../../../proto/http/incidents.ts';
-import * as results from '../../../../proto/http/message-results.ts';
+import * as results from '../../../../proto/http/wait-for-result-schemas.ts';
 import * as messages from '../../../../proto/http/messages.ts';
 import * as clients from '../../../../proto/http/mqtt-clients.ts';
 import * as partitionContents from '../../../../proto/http/partition-contents.ts';

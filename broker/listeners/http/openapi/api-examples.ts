@@ -1,7 +1,7 @@
 import type * as nodes from '../../../../proto/http/cluster.ts';
 import type * as feeds from '../../../../proto/http/feeds.ts';
 import type * as access from '../../../../proto/http/grants-and-tokens.ts';
-import type * as results from '../../../../proto/http/message-results.ts';
+import type * as results from '../../../../proto/http/wait-for-result-schemas.ts';
 import type * as messages from '../../../../proto/http/messages.ts';
 import type * as clients from '../../../../proto/http/mqtt-clients.ts';
 import type * as queues from '../../../../proto/http/queues.ts';

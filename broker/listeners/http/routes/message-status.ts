@@ -5,7 +5,7 @@ import {
   EndsRequest,
   MessageEnd,
   MessageEnds,
-} from '../../../../proto/http/message-results.ts';
+} from '../../../../proto/http/wait-for-result-schemas.ts';
 import { EndedPoll, MessageStatus, MessageStatusQuery } from '../../../../proto/http/messages.ts';
 import { sumOf } from '../../../../proto/shared/sum.ts';
 import { BrokerError } from '../../../core/broker-error.ts';

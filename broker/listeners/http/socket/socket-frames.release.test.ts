@@ -5,7 +5,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type FrameHead, frameKinds } from '../../../../proto/calls/call-frames.ts';
 import { packedBatchType } from '../../../../proto/calls/packed-batch-media-types.ts';
-import { SocketResponseReader } from '../../../../proto/calls/response-reader.ts';
+import { SocketResponseReader } from '../../../../proto/calls/socket-response-reader.ts';
 import {
   buildWebSocketFrame,
   callSocket,

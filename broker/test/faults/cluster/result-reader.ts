@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { MessageEnds } from '../../../../proto/http/message-results.ts';
+import type { MessageEnds } from '../../../../proto/http/wait-for-result-schemas.ts';
 import { messagePaths } from '../../../../proto/http/paths.ts';
 import type { ClusterClient } from './cluster-client.ts';
 import type { History } from './history.ts';

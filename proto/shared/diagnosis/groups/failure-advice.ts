@@ -8,7 +8,7 @@ import type { Advice, AdviceInput, AdvisedCommand } from '../cause-definition.ts
 import type { FailureCause } from '../comparison/failure-cause-types.ts';
 import { isRemoteError, isThrottling } from '../error-pattern.ts';
 import { formatCount } from '../format-text.ts';
-import { isLeaseExpiryError } from './failed-attempts.ts';
+import { isLeaseExpiryError } from './failed-attempt-rules.ts';
 
 const states = {
   retrying: { verb: 'retry', key: 'retry', does: 'retries', noun: 'failed message' },

@@ -10,7 +10,7 @@ import {
   unservedWait,
   waitingCount,
 } from './count-waiting-messages.ts';
-import { areFailuresAllowed, failedOrLostPercent } from './failed-attempts.ts';
+import { areFailuresAllowed, failedOrLostPercent } from './failed-attempt-rules.ts';
 import type { GroupHealth } from './health-facts.ts';
 
 const hourMs = 3_600_000;

@@ -14,7 +14,7 @@ import {
   mergeContacts,
 } from './lateness.ts';
 import type { LeaseTrend } from './lease-count-growth.ts';
-import type { LoadChanges } from './load-changes.ts';
+import type { LoadChanges } from './load-change-facts.ts';
 
 /**
  * Signs of trouble that the counts do not show. Each comes from one partition. Times are ms

@@ -7,7 +7,7 @@ import {
   type LoadChanges,
   ratesAgree,
   runTimesAgree,
-} from './load-changes.ts';
+} from './load-change-facts.ts';
 
 type Facts = Readonly<Record<string, unknown>>;
 

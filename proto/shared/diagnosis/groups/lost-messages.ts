@@ -11,7 +11,7 @@ import {
   waitingFacts,
   waitingText,
 } from './count-waiting-messages.ts';
-import { isLosingMessages } from './failed-attempts.ts';
+import { isLosingMessages } from './failed-attempt-rules.ts';
 import { allowedFailures } from './finding-tolerances.ts';
 
 /** A leader forgets its counts of expired and dropped messages this long after the last one. */

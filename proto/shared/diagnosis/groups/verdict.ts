@@ -10,14 +10,14 @@ import {
   type Severity,
   shownFacts,
 } from '../cause-definition.ts';
-import type { CauseEffect } from '../cause-effects.ts';
+import type { CauseEffect } from '../cause-harm-ranking.ts';
 import { listedCausesMax } from '../comparison/failure-cause-types.ts';
 import { instantOf } from '../format-text.ts';
 import { allowedWait } from './finding-tolerances.ts';
 import type { GroupHealth } from './health-facts.ts';
 import { lostMessagesRow } from './lost-messages.ts';
 import { postponedRow } from './postponed-messages.ts';
-import { failureRows } from './queue-failures.ts';
+import { failureRows } from './failure-cause-definitions.ts';
 import { warningRows } from './queue-warnings.ts';
 import { keepingUpRow } from './throughput-causes.ts';
 

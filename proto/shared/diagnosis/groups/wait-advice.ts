@@ -7,7 +7,7 @@ import { limits } from '../../../limits.ts';
 import type { Advice, AdviceInput } from '../cause-definition.ts';
 import { culpritsIn, waitFindingsIn } from '../comparison/wait-findings.ts';
 import type { GroupHealth } from './health-facts.ts';
-import { changesIn, isRunTimeUsual } from './load-changes.ts';
+import { changesIn, isRunTimeUsual } from './load-change-facts.ts';
 import { withPostponeOffer } from './postpone-advice.ts';
 
 /** A worker is stuck after `ms` without the end of a job, and after `runs` of the longest job. */

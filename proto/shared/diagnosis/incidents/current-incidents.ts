@@ -11,7 +11,7 @@ import {
   effectNames,
   effects,
   type HarmClass,
-} from '../cause-effects.ts';
+} from '../cause-harm-ranking.ts';
 import { clientIncidentFields, clientRowOf } from '../client-causes.ts';
 import { causeIdOfName, nodeRowOf } from '../cluster/node-causes.ts';
 import { capitalized, instantOf } from '../format-text.ts';

@@ -9,9 +9,9 @@
 
 import type { AffectedGroup, BrokerCause } from '../../../http/broker-causes.ts';
 import type { Steps } from '../../stepwise-work.ts';
-import { type CauseEffect, effects } from '../cause-effects.ts';
+import { type CauseEffect, effects } from '../cause-harm-ranking.ts';
 import { errorPhrase } from '../format-text.ts';
-import { isLeaseExpiryError } from '../groups/failed-attempts.ts';
+import { isLeaseExpiryError } from '../groups/failed-attempt-rules.ts';
 import { causes, queueRowOf } from '../groups/verdict.ts';
 import { groupCount, groupKey } from './affected-groups.ts';
 

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { isDatabaseUrl, nodeDatabaseUrl } from '../../../../proto/shared/text/database-url.ts';
-import { optionName } from '../../../text/option-text.ts';
+import { optionName } from '../../../text/format-option-values.ts';
 import { usageError } from '../../command-error.ts';
 import { secretVariable } from '../../serve/cluster-options.ts';
 import { variableName } from '../../serve/env-and-config-file.ts';

@@ -5,7 +5,7 @@ import { hasErrorCode } from '../../../operations/has-error-code.ts';
 import { shortDurationText, slowRateText, thousandsText } from '../../../text/number-text.ts';
 import { incompleteText } from '../../../text/routing-text.ts';
 import type { PollCall } from '../../data-poller.ts';
-import { type ListColumn, plainTable, zeroSign } from '../../lists/columns.ts';
+import { type ListColumn, plainTable, zeroSign } from '../../lists/draw-table.ts';
 import { List, type RowsQuery } from '../../lists/list.ts';
 import { TextPane } from '../../lists/text-pane.ts';
 import { decodeActions } from '../../messages/decode-action.ts';

@@ -12,7 +12,7 @@ import {
   missingStates,
   type ReplicaSyncState,
   replicaSyncState,
-} from '../../../operations/cluster/replica-placement.ts';
+} from '../../../operations/cluster/replica-placement-text.ts';
 import {
   bytesText,
   commaCountText,
@@ -26,7 +26,7 @@ import {
   isNodeLive,
   isStandalone,
   troubleOf,
-} from './partition-health.ts';
+} from './classify-partition-health.ts';
 
 /** A partition's name. Partition 0 is the catalog. */
 export const partitionName = ({ partition }: Pick<ClusterPartition, 'partition'>): string =>

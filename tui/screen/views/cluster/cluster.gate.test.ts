@@ -2,12 +2,15 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Chasqui, Cluster, PartitionContents } from '../../../client/client.ts';
 import { causesIn, findingOf } from '../../../operations/cluster/cluster-findings.ts';
-import { placementText, placementTexts } from '../../../operations/cluster/replica-placement.ts';
+import {
+  placementText,
+  placementTexts,
+} from '../../../operations/cluster/replica-placement-text.ts';
 import { toAscii } from '../../terminal/ascii.ts';
 import { type ScreenSetup, TestScreen, withScreen } from '../../test/with-screen.ts';
-import { dataSafetyOf } from './data-safety.ts';
+import { dataSafetyOf } from './data-safety-text.ts';
 import { cellSigns } from './node-map.ts';
-import { LeaderChangeTracker } from './partition-health.ts';
+import { LeaderChangeTracker } from './classify-partition-health.ts';
 
 const clusterProblems = (cluster: Cluster) => causesIn(cluster).map(findingOf);
 

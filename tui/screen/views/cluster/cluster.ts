@@ -17,7 +17,7 @@ import {
   type ClusterPartition,
   isStandalone,
   possibleLeaders,
-} from './partition-health.ts';
+} from './classify-partition-health.ts';
 import { leaderChanges, PartitionPane } from './partition-list-pane.ts';
 
 export const clusterView: ScreenView = {

@@ -4,9 +4,9 @@ import type { ClusterReport } from '../../../operations/cluster/cluster-report.t
 import {
   isReplicaMissing,
   replicaSyncState,
-} from '../../../operations/cluster/replica-placement.ts';
+} from '../../../operations/cluster/replica-placement-text.ts';
 import { errorText } from '../../broker-connection.ts';
-import { countColumn, type ListColumn, nameColumn, tableLines } from '../../lists/columns.ts';
+import { countColumn, type ListColumn, nameColumn, tableLines } from '../../lists/draw-table.ts';
 import { List } from '../../lists/list.ts';
 import type { ScreenAction } from '../../page.ts';
 import type { Screen } from '../../screen.ts';
@@ -23,13 +23,13 @@ import {
 } from '../../terminal/styled-line.ts';
 import { fitText, truncateName } from '../../terminal/text-width.ts';
 import { freeSpaceText, nodeState, uptime } from './cluster-text.ts';
-import { causesOfSafety, type DataSafety, dataSafetyOf } from './data-safety.ts';
+import { causesOfSafety, type DataSafety, dataSafetyOf } from './data-safety-text.ts';
 import {
   type ClusterNode,
   type ClusterPartition,
   isStandalone,
   troubleOf,
-} from './partition-health.ts';
+} from './classify-partition-health.ts';
 import type { PartitionPane } from './partition-list-pane.ts';
 import { moveLines } from './partition-moves.ts';
 

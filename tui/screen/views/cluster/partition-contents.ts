@@ -4,7 +4,7 @@ import { hiddenText } from '../../../text/no-access-count-text.ts';
 import { commaCountText, thousandsText } from '../../../text/number-text.ts';
 import { errorText } from '../../broker-connection.ts';
 import type { PollCall, PollResult } from '../../data-poller.ts';
-import { zeroSign } from '../../lists/columns.ts';
+import { zeroSign } from '../../lists/draw-table.ts';
 import type { Screen } from '../../screen.ts';
 import type { LabelledValues } from '../../terminal/labelled-values.ts';
 import { truncateText } from '../../terminal/text-width.ts';

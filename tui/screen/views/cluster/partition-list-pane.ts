@@ -1,7 +1,7 @@
 import type { Cluster } from '../../../../proto/http/cluster.ts';
-import { replicasText } from '../../../operations/cluster/replica-placement.ts';
+import { replicasText } from '../../../operations/cluster/replica-placement-text.ts';
 import { commaCountText, shortDurationText } from '../../../text/number-text.ts';
-import { type ListColumn, tableLines, zeroSign } from '../../lists/columns.ts';
+import { type ListColumn, tableLines, zeroSign } from '../../lists/draw-table.ts';
 import { moveActions, type Pane, type ScreenAction } from '../../page.ts';
 import type { Screen } from '../../screen.ts';
 import { type Box, clamp, type Size } from '../../terminal/areas-and-borders.ts';
@@ -23,7 +23,7 @@ import {
   LeaderChangeTracker,
   partitionsByTrouble,
   troubleOf,
-} from './partition-health.ts';
+} from './classify-partition-health.ts';
 
 const troubleTokens = {
   'without a leader': 'danger',

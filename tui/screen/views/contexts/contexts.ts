@@ -5,7 +5,7 @@ import {
   markOfContext,
 } from '../../../operations/list-saved-contexts.ts';
 import { isLoggedOut } from '../../broker-connection.ts';
-import { nameColumn } from '../../lists/columns.ts';
+import { nameColumn } from '../../lists/draw-table.ts';
 import { List } from '../../lists/list.ts';
 import { type ScreenAction, withSpareRows } from '../../page.ts';
 import { commandAction } from '../../run-command-form.ts';

@@ -11,7 +11,7 @@ import {
   worstStyle,
 } from '../../diagnosis/verdict-style.ts';
 import type { KeyMeaning } from '../../key-bindings.ts';
-import { countCell, countColumn, type ListColumn } from '../../lists/columns.ts';
+import { countCell, countColumn, type ListColumn } from '../../lists/draw-table.ts';
 import { List } from '../../lists/list.ts';
 import { feedAction } from '../../messages/feed-page.ts';
 import { heldLeasesOf } from '../../messages/held-leases.ts';

@@ -4,7 +4,7 @@ import { unsettledCount } from '../../../operations/unsettled-count.ts';
 import { commaCountText } from '../../../text/number-text.ts';
 import type { PollCall } from '../../data-poller.ts';
 import { statOrUnknown, worstFirst, worstStyle } from '../../diagnosis/verdict-style.ts';
-import { countCell, nameColumn, rateColumn } from '../../lists/columns.ts';
+import { countCell, nameColumn, rateColumn } from '../../lists/draw-table.ts';
 import { List, type RowsQuery } from '../../lists/list.ts';
 import type { ScreenAction } from '../../page.ts';
 import type { Screen } from '../../screen.ts';

@@ -9,7 +9,7 @@ import {
 import { relativeText, thousandsText } from '../../../text/number-text.ts';
 import type { PollCall } from '../../data-poller.ts';
 import { isPartOfCommand } from '../../dialogs/palette-commands.ts';
-import { countCell, type ListColumn } from '../../lists/columns.ts';
+import { countCell, type ListColumn } from '../../lists/draw-table.ts';
 import { List, type ListSpec } from '../../lists/list.ts';
 import { detailsPage } from '../../lists/list-with-details-page.ts';
 import { type Page, type Pane, type ScreenAction, withSpareRows } from '../../page.ts';

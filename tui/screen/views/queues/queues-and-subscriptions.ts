@@ -44,7 +44,7 @@ import {
   plainTable,
   rateColumn,
   zeroSign,
-} from '../../lists/columns.ts';
+} from '../../lists/draw-table.ts';
 import { List } from '../../lists/list.ts';
 import {
   GroupBrowser,

@@ -4,9 +4,9 @@ import {
   partitionsOf,
   placementText,
   placementTexts,
-} from '../../../operations/cluster/replica-placement.ts';
+} from '../../../operations/cluster/replica-placement-text.ts';
 import type { ListedByNoun } from '../../../operations/fetch-resource-overview.ts';
-import { optionDetails, type ValuesByName } from '../../../text/option-text.ts';
+import { optionDetails, type ValuesByName } from '../../../text/format-option-values.ts';
 import { countToken } from '../../diagnosis/verdict-style.ts';
 import type { Screen } from '../../screen.ts';
 import { type Box, clamp, type Size } from '../../terminal/areas-and-borders.ts';
@@ -14,7 +14,7 @@ import { sparkLine } from '../../terminal/charts.ts';
 import { hangingIndent } from '../../terminal/labelled-values.ts';
 import { joinFacts, type Line, paragraph, span, wrapFacts } from '../../terminal/styled-line.ts';
 import { truncateName } from '../../terminal/text-width.ts';
-import { isStandalone } from '../cluster/partition-health.ts';
+import { isStandalone } from '../cluster/classify-partition-health.ts';
 import { errorLines, periodTabs, readChart, timedChartLines } from './chart-pane.ts';
 
 /** The details of the selected queue, subscription or topic. */

@@ -7,7 +7,7 @@ import {
   scheduleFacts,
   timingText,
 } from '../../../text/schedule-text.ts';
-import { countCell, nameColumn } from '../../lists/columns.ts';
+import { countCell, nameColumn } from '../../lists/draw-table.ts';
 import type { ListSpec } from '../../lists/list.ts';
 import { detailsPage } from '../../lists/list-with-details-page.ts';
 import type { ScreenAction } from '../../page.ts';

@@ -13,7 +13,7 @@ import {
   nameColumn,
   plainTable,
   rateColumn,
-} from '../../lists/columns.ts';
+} from '../../lists/draw-table.ts';
 import { fetchAllPages } from '../../lists/fetch-all-pages.ts';
 import { List } from '../../lists/list.ts';
 import { openFeed } from '../../messages/feed-page.ts';

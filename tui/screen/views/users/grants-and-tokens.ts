@@ -8,7 +8,7 @@ import { timeLeftText } from '../../../text/number-text.ts';
 import { secretText } from '../../../text/token-secret-text.ts';
 import type { PollFetch, PollResult } from '../../data-poller.ts';
 import { showSecret } from '../../dialogs/show-secret.ts';
-import { type ListColumn, nameColumn } from '../../lists/columns.ts';
+import { type ListColumn, nameColumn } from '../../lists/draw-table.ts';
 import { fetchAllPages } from '../../lists/fetch-all-pages.ts';
 import { List, type ListSpec } from '../../lists/list.ts';
 import { pageOf, type ScreenAction } from '../../page.ts';

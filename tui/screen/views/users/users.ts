@@ -4,7 +4,7 @@ import type { CommandFormName } from '../../../commands/command-form-registry.ts
 import { commaCountText, shortDurationText } from '../../../text/number-text.ts';
 import { isQuotaFull, quotaBreakdownLines, quotaUsageText } from '../../../text/quota-text.ts';
 import type { PollCall, PollFetch } from '../../data-poller.ts';
-import { type ListColumn, nameColumn, plainTable } from '../../lists/columns.ts';
+import { type ListColumn, nameColumn, plainTable } from '../../lists/draw-table.ts';
 import { fetchAllPages } from '../../lists/fetch-all-pages.ts';
 import type { ListSpec } from '../../lists/list.ts';
 import { detailsPage } from '../../lists/list-with-details-page.ts';

@@ -4,7 +4,7 @@ import { type ClusterRecord, firstTimeline, type Timeline } from '../cluster-tim
 import type { OperatorFacts } from '../combine-store-reports.ts';
 import { emptyMetadata, type MemberMetadata } from '../member-metadata.ts';
 import type { CoordinatorView } from '../store-admission.ts';
-import type { ReplicaContent, ReplicaReport, StoreReport } from '../store-report.ts';
+import type { ReplicaContent, ReplicaReport, StoreReport } from '../store-report-types.ts';
 
 export const cluster: ClusterRecord = { id: 'c1', partitions: 2, copies: 3, minInSync: 2 };
 export const noFacts: OperatorFacts = { nodes: [], copies: 3, minInSync: 2 };

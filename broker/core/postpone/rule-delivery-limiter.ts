@@ -3,7 +3,7 @@ import type { IRuleWindow } from '../../../proto/log/protobuf-types.ts';
 import { parseRate } from '../../../proto/shared/text/parse-rate.ts';
 import type { LeaseTable } from '../dispatch/leases/lease-table.ts';
 import { type Rate, RateWindow } from '../dispatch/limits/rate-limits.ts';
-import type { PostponeRule } from './postpone-rule.ts';
+import type { PostponeRule } from './stored-postpone-rule.ts';
 
 /** The deliveries of other messages for which one match is due, after the time of its rule. */
 const othersPerMatch = 9;

@@ -7,7 +7,7 @@ import {
 import { listText } from '../../../../proto/shared/text/join-words.ts';
 import { causesIn } from '../../../operations/cluster/cluster-findings.ts';
 import { commaCountText } from '../../../text/number-text.ts';
-import { inSyncReplicas, partitionsByTrouble } from './partition-health.ts';
+import { inSyncReplicas, partitionsByTrouble } from './classify-partition-health.ts';
 
 /** One sentence that says whether the data is safe, and its colour. */
 export interface DataSafety {

@@ -32,10 +32,10 @@ import {
   lateAcksOf,
   movedCount,
   recentDeadMs,
-} from './failed-attempts.ts';
+} from './failed-attempt-rules.ts';
 import { adviseOnFailures, throttlingAdvice } from './failure-advice.ts';
 import { allowedFailures } from './finding-tolerances.ts';
-import { changeFacts } from './load-changes.ts';
+import { changeFacts } from './load-change-facts.ts';
 import { allowedLosses } from './lost-messages.ts';
 import { adviseOnNotMoved, notMovedText } from './unmoved-dead-letter-advice.ts';
 

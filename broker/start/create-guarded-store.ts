@@ -2,7 +2,7 @@ import { openStorage } from '../../storage-adapters/open-storage.ts';
 import type { StorageAdapter } from '../../storage-adapters/storage-adapter.ts';
 import { readStorageId } from '../admin/open-stopped-store.ts';
 import { outageText } from '../runtime/store/disk-space-monitor.ts';
-import { StoreIdentityGuard } from '../runtime/store/store-guard.ts';
+import { StoreIdentityGuard } from '../runtime/store/store-identity-guard.ts';
 import type { ClusterSettings } from './cluster-settings-types.ts';
 import type { StartupStatusServer } from './startup-status-server.ts';
 import { type StartDependencies, standBy } from './wait-as-standby.ts';

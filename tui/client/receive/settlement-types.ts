@@ -1,5 +1,5 @@
 import type { HoldScope } from '../../../proto/nack-hold-types.ts';
-import type { EncodedResult } from '../resources/job-results.ts';
+import type { EncodedResult } from '../resources/job-result-encoding.ts';
 import type { DeliveredMessage } from './lease-continuation-rule.ts';
 
 /** A consumer's action on one leased message: ack, nack, reject, extend or release. */

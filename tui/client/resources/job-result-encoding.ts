@@ -1,4 +1,4 @@
-import type { MessageEnd } from '../../../proto/http/message-results.ts';
+import type { MessageEnd } from '../../../proto/http/wait-for-result-schemas.ts';
 import type { AckWithResult } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
 import {

@@ -1,9 +1,9 @@
 import { packedBatchType } from '../../../proto/calls/packed-batch-media-types.ts';
 import type { Problem } from '../../../proto/http/common-schemas.ts';
 import { messagePaths, queuePaths, subscriptionPaths } from '../../../proto/http/paths.ts';
-import type { ConnectionPool } from '../connections/connection-pool.ts';
+import type { ConnectionPool } from '../connections/connection-pool-types.ts';
 import type { ExchangeError, HttpRequest, HttpResponse } from './http-exchange.ts';
-import type { CallResponse, InternalCallOptions, RestCall } from './rest-call.ts';
+import type { CallResponse, InternalCallOptions, RestCall } from './rest-call-types.ts';
 
 /** The queue or subscription of a receive or settle. */
 type GroupRef = { readonly queue: string } | { readonly subscription: string };

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { healthProblemsOf } from '../../../../proto/shared/diagnosis/cluster/node-problems.ts';
-import { type Heartbeat, StallAndFlapDetector } from './outage-detector.ts';
+import { type Heartbeat, StallAndFlapDetector } from './stall-and-flap-detector.ts';
 
 const checkMs = 100;
 const silentMs = 1_800;

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { SocketResponseReader } from './response-reader.ts';
+import { SocketResponseReader } from './socket-response-reader.ts';
 import { FrameError } from './websocket-framing.ts';
 
 /** Passes `body` in parts of `partBytes`, through a buffer that is overwritten after each. */

@@ -1,7 +1,7 @@
 // The data with which a queue's waiting and running messages are compared with earlier ones.
 
 import { msOf } from '../../../../proto/shared/diagnosis/format-text.ts';
-import { changesIn } from '../../../../proto/shared/diagnosis/groups/load-changes.ts';
+import { changesIn } from '../../../../proto/shared/diagnosis/groups/load-change-facts.ts';
 import type { ReportedRule } from '../../../../proto/shared/diagnosis/groups/postponed-messages.ts';
 import type { Reason } from '../../../../proto/shared/diagnosis/groups/verdict.ts';
 import type { WorkerIdentity } from '../../../../proto/shared/diagnosis/worker-name.ts';

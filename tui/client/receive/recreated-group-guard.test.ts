@@ -5,7 +5,7 @@ import { withNode } from '../../../broker/test/rig/with-node.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { type Chasqui, connect } from '../client.ts';
 import { rejection } from '../test/rejection.ts';
-import { RecreatedGroupGuard } from './group-owner-guard.ts';
+import { RecreatedGroupGuard } from './recreated-group-guard.ts';
 
 const withTwoUsers = (body: (ana: Chasqui, ben: Chasqui) => Promise<void>) =>
   withNode({}, async ({ address: nodes, token }) => {

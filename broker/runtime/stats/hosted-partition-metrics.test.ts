@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { partitionStats } from './node-stats.ts';
+import { partitionStats } from './hosted-partition-metrics.ts';
 
 const replicas = ['n1', 'n2', 'n3'];
 const idle = { all: [], data: [], totals: [], closed: { delivered: 7, redelivered: 2 } };

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type AuthDependencies, randomText } from './auth-environment.ts';
+import { type AuthDependencies, randomText } from './auth-dependencies.ts';
 
 test('a random id never begins with a dash, so commands take it as an argument', () => {
   for (let byte = 0; byte < 256; byte++) {

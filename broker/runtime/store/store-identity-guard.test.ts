@@ -7,7 +7,7 @@ import { StorageError } from '../../../storage-adapters/storage-adapter.ts';
 import { type NodeSettings, startNode } from '../../main.ts';
 import { withTemporaryDirectory } from '../../test/rig/temporary-directory.ts';
 import { testNodeSettings } from '../../test/rig/with-node.ts';
-import { StoreIdentityGuard, StoreRefusal } from './store-guard.ts';
+import { StoreIdentityGuard, StoreRefusal } from './store-identity-guard.ts';
 
 interface Start {
   /** The cluster id found in the store. */

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { lineText } from '../terminal/styled-line.ts';
-import { countColumn, type ListColumn, nameColumn, tableLines } from './columns.ts';
+import { countColumn, type ListColumn, nameColumn, tableLines } from './draw-table.ts';
 
 interface Row {
   readonly name: string;

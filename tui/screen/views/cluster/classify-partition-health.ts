@@ -1,7 +1,7 @@
 import type { Cluster } from '../../../../proto/http/cluster.ts';
 import { partitionProblemOf } from '../../../../proto/shared/diagnosis/cluster/replica-causes.ts';
 import type { ReportedNode } from '../../../operations/cluster/cluster-report.ts';
-import { replicaSyncState } from '../../../operations/cluster/replica-placement.ts';
+import { replicaSyncState } from '../../../operations/cluster/replica-placement-text.ts';
 
 export type ClusterNode = ReportedNode;
 export type ClusterPartition = Cluster['partitions'][number];

@@ -12,9 +12,9 @@ import {
   StorageError,
 } from '../../storage-adapters/storage-adapter.ts';
 import { toBatches } from '../core/log/columnar-entry-batch.ts';
+import { storedRows } from '../runtime/store/read-stored-log.ts';
 import { restorePartitionState, storedBlocks } from '../runtime/store/snapshot.ts';
 import { heldReplicasOf } from '../runtime/store/store-metadata.ts';
-import { storedRows } from '../runtime/store/read-stored-log.ts';
 import { readStoppedStore } from './open-stopped-store.ts';
 
 export interface CopiedStore {

@@ -11,10 +11,10 @@ import { CatalogState } from '../core/catalog/catalog-state.ts';
 import { DataPartitionState } from '../core/groups/data-partition-state.ts';
 import { PartitionLog } from '../core/log/partition-log.ts';
 import type { StateMachine } from '../core/log/state-machine.ts';
+import { storedLog, storedRows } from '../runtime/store/read-stored-log.ts';
 import { storedBlocks } from '../runtime/store/snapshot.ts';
 import { storeRecordOf } from '../runtime/store/store-identity-guard.ts';
 import { heldReplicasOf } from '../runtime/store/store-metadata.ts';
-import { storedLog, storedRows } from '../runtime/store/read-stored-log.ts';
 import { readStoppedStore } from './open-stopped-store.ts';
 
 export interface VerifiedPartition {

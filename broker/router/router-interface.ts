@@ -14,8 +14,8 @@ import type { ClusterView } from './cluster/cluster-view.ts';
 import type { RefusalRecorder } from './diagnosis/refused-program-tracker.ts';
 import type { EventsView } from './events/gather-events.ts';
 import type { FeedMessage, FeedQuery, FeedView, LatestQuery } from './feed/feed-types.ts';
-import type { GroupCalls, SubscriptionCalls } from './groups/group-types.ts';
 import type { GroupDefinitionLookup } from './groups/group-definition-lookup.ts';
+import type { GroupCalls, SubscriptionCalls } from './groups/group-types.ts';
 import type { SqsDeliveryRules } from './groups/sqs-delivery-rules.ts';
 import type {
   ListPage,
@@ -28,6 +28,7 @@ import type { DefinitionView, QueueView } from './lists/view-types.ts';
 import type { JobsByPrefix } from './messages/cancel-jobs-by-prefix.ts';
 import type { CopyResult } from './messages/copy-messages.ts';
 import type { Correction, CorrectionResult } from './messages/correct-message.ts';
+import type { Ends, EndsQuery } from './messages/job-result-types.ts';
 import type { FoundJob } from './messages/jobs-by-id.ts';
 import type {
   MessageStatus,
@@ -35,7 +36,6 @@ import type {
   SendIdentity,
   SendResult,
 } from './messages/message-types.ts';
-import type { Ends, EndsQuery } from './messages/job-result-types.ts';
 import type { ClientCalls } from './mqtt/client-types.ts';
 import type { OptionChange } from './option-changes.ts';
 import type { QuotaCalls } from './quotas/user-quotas.ts';

@@ -17,6 +17,8 @@ import {
   putSettings,
   replaceSettings,
 } from './install-on-server.ts';
+import { base64 } from './remote-shell.ts';
+import { recordStarted } from './report-stopped-services.ts';
 import {
   awaitListening,
   awaitReady,
@@ -25,8 +27,6 @@ import {
   restartChangedNodes,
   stop,
 } from './restart-and-await-nodes.ts';
-import { base64 } from './remote-shell.ts';
-import { recordStarted } from './report-stopped-services.ts';
 import { heldLevelOf } from './server-files.ts';
 import {
   differencesBetween,

@@ -8,8 +8,8 @@ import {
   oneOf,
   optionalBoolean,
 } from './common-schemas.ts';
-import { MessageEnd } from './wait-for-result-schemas.ts';
 import { IsPostponed, MovedTo } from './messages.ts';
+import { MessageEnd } from './wait-for-result-schemas.ts';
 
 const dedupId = Type.String({
   minLength: 1,

@@ -44,7 +44,6 @@ export type {
   ServiceToken,
 } from '../../proto/http/grants-and-tokens.ts';
 export type { BrokerIncidentsQuery } from '../../proto/http/incidents.ts';
-export type { MessageEnd } from '../../proto/http/wait-for-result-schemas.ts';
 export type {
   BrowsedMessage,
   BrowsePage,
@@ -126,6 +125,7 @@ export type {
   UserPage,
   UserPatch,
 } from '../../proto/http/users.ts';
+export type { MessageEnd } from '../../proto/http/wait-for-result-schemas.ts';
 export type { Refusals } from '../../proto/shared/diagnosis/cause-definition.ts';
 export type {
   FailureCause,

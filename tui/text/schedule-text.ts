@@ -1,7 +1,7 @@
 import { scheduleMessageOptions, skipText } from '../../proto/schedule-options.ts';
 import type { Schedule } from '../client/client.ts';
-import { durationText, type TimeText } from './number-text.ts';
 import { optionSummary } from './format-option-values.ts';
+import { durationText, type TimeText } from './number-text.ts';
 import { payloadText } from './payload-text.ts';
 import { safeText } from './safe-text.ts';
 

@@ -4,9 +4,9 @@ import { type DataPartitionState, messageSize } from '../groups/data-partition-s
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { OffsetRun } from '../groups/offset-index.ts';
 import type { ChosenMessage } from '../groups/order/delivery-lane.ts';
-import type { PostponeRule } from '../postpone/stored-postpone-rule.ts';
 import { readyCount } from '../postpone/postponed-state-lookups.ts';
 import { readyMatchRequestOf } from '../postpone/rule-match-request.ts';
+import type { PostponeRule } from '../postpone/stored-postpone-rule.ts';
 import { BacklogReader } from './backlog-reader.ts';
 import { decodePickedMessages, expiredAmong, type ReadRow } from './decode-picked-messages.ts';
 import type { ActionSink, DispatchAction, DispatchContext } from './dispatch-context.ts';

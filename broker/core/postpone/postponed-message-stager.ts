@@ -6,10 +6,10 @@ import type { LeaderContext } from '../partition/leader-context.ts';
 import { LeaderPart } from '../partition/leader-part.ts';
 import { canAwaitSlot, halfwayToExpiry } from './due-times.ts';
 import { overdueMessages } from './overdue-messages.ts';
-import { followsTtl } from './stored-postpone-rule.ts';
 import { postponedAt, ruleById, waitingUnder } from './postponed-state-lookups.ts';
 import type { RuleDeliveryLimiter } from './rule-delivery-limiter.ts';
 import { AdmissionGate, stagedAhead } from './staged-delivery-gate.ts';
+import { followsTtl } from './stored-postpone-rule.ts';
 
 /** The staged messages of a group beyond which only those are added that a consumer waits for. */
 const stagedMax = 100_000;

@@ -12,7 +12,6 @@ import { LeaderPart } from '../partition/leader-part.ts';
 import type { PostponedMessage } from '../partition/settle-entries.ts';
 import { dueTimeUnder, SlotAllocator } from './due-times.ts';
 import { KeyExpiryTimes, mayHaveJoinedLate } from './key-expiry-times.ts';
-import { followsTtl, hasConditions, type PostponeRule } from './stored-postpone-rule.ts';
 import type { Stager } from './postponed-message-stager.ts';
 import { postponedAt, ruleById } from './postponed-state-lookups.ts';
 import { RuleChangeWriter } from './rule-change-writer.ts';
@@ -24,6 +23,7 @@ import {
   readyMatchRequestOf,
 } from './rule-match-request.ts';
 import { RuleSweep, type SweepPurpose } from './rule-sweep.ts';
+import { followsTtl, hasConditions, type PostponeRule } from './stored-postpone-rule.ts';
 
 /** The delay before trying again to end a rule whose time is over. */
 const againMs = 1_000;

@@ -11,8 +11,8 @@ import type { DueMessages } from '../partition/due-messages.ts';
 import type { InputOf } from '../partition/input-and-effect-types.ts';
 import type { LeaderContext } from '../partition/leader-context.ts';
 import { parseSearchInSteps } from '../search/parse-search.ts';
-import { followsTtl, hasConditions } from './stored-postpone-rule.ts';
 import { postponedCount } from './postponed-state-lookups.ts';
+import { followsTtl, hasConditions } from './stored-postpone-rule.ts';
 
 /** Appends the entries that set, undo and end rules of postponement. */
 export class RuleChangeWriter {

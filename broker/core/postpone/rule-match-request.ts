@@ -1,7 +1,7 @@
 import type { DeliveryCandidate } from '../dispatch/next-offsets-buffer.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import type { PostponeRule } from './stored-postpone-rule.ts';
 import { postponedAt, waitedUnder } from './postponed-state-lookups.ts';
+import type { PostponeRule } from './stored-postpone-rule.ts';
 
 /** A message that is to be tested against a rule of postponement. */
 interface UncheckedMessage extends DeliveryCandidate {

@@ -2,9 +2,9 @@ import type { LeaseTable } from '../dispatch/leases/lease-table.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { ChoiceContext, ChosenMessage } from '../groups/order/delivery-lane.ts';
 import { takeFirst } from '../take-first.ts';
-import { hasConditions } from './stored-postpone-rule.ts';
 import { isStaged } from './postponed-state-lookups.ts';
 import { RuleDeliveryLimiter } from './rule-delivery-limiter.ts';
+import { hasConditions } from './stored-postpone-rule.ts';
 import { WorkerThroughput } from './worker-throughput.ts';
 
 /** The number of matches that are staged ahead of their delivery. */

@@ -16,8 +16,8 @@ import { topicOfName } from '../../../proto/shared/text/topics/mqtt-names.ts';
 import { type Actor, may } from '../../core/catalog/access/authorize.ts';
 import { isAllowed, storedActor } from '../../core/catalog/access/resource-access.ts';
 import type { CatalogState } from '../../core/catalog/catalog-state.ts';
-import type { CauseSubject } from './cause-collector.ts';
 import type { JudgedGroup } from './add-findings-to-verdict.ts';
+import type { CauseSubject } from './cause-collector.ts';
 
 /**
  * Makes one cause of all clients with one problem. In many fleets, each device has its own user.

@@ -23,8 +23,8 @@ import { brokerActor, membersInSessions, membersOf } from '../mqtt/share-group-l
 import { changeOptions } from '../option-changes.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
 import type { AutomaticTopics } from '../topics/automatic-topics.ts';
-import { type GroupPatch, toGroupOptions, withCheckedTargets } from './group-options.ts';
 import { GroupMessageService, optionsUpdate } from './group-message-service.ts';
+import { type GroupPatch, toGroupOptions, withCheckedTargets } from './group-options.ts';
 import type { SeekResult, SubscriptionCalls } from './group-types.ts';
 
 const kind = 'subscription';

@@ -14,9 +14,9 @@ import { incidentView } from '../../core/diagnosis/incidents/incident-view.ts';
 import { isOpen } from '../../core/groups/incident-records.ts';
 import type { CatalogService, ResourceKind } from '../catalog-service.ts';
 import { createChartCall, type ReadEvents } from '../charts/gather-charts.ts';
+import { explainGroup } from '../diagnosis/add-findings-to-verdict.ts';
 import { refusalsOfGroup } from '../diagnosis/client-causes.ts';
 import { mayCompare } from '../diagnosis/explain-failures.ts';
-import { explainGroup } from '../diagnosis/add-findings-to-verdict.ts';
 import {
   askForIncidentRecords,
   listBrokerIncidents,

@@ -7,9 +7,9 @@ import { type AccessAction, type Actor, may } from '../../core/catalog/access/au
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
+import type { EndedMessage } from './job-result-types.ts';
 import { ownJobsFrom } from './message-ownership.ts';
 import { readEndOfJob } from './read-results.ts';
-import type { EndedMessage } from './job-result-types.ts';
 
 interface UnfinishedJob {
   readonly id: string;

@@ -7,8 +7,8 @@ import type { EndReport, MessageOrigin } from '../../runtime/queries/partition-q
 import type { CatalogService } from '../catalog-service.ts';
 import { checkFields, invalidField } from '../input-checks.ts';
 import type { PartitionPort } from '../partition-ports.ts';
-import { isSentBy } from './message-ownership.ts';
 import type { EndedMessage, Ends, EndsQuery } from './job-result-types.ts';
+import { isSentBy } from './message-ownership.ts';
 
 /** One error for three cases, so that a caller cannot find out which messages exist. */
 const notFound = {

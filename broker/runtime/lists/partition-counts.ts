@@ -1,7 +1,6 @@
 import { sumOf } from '../../../proto/shared/sum.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { isOpen } from '../../core/groups/incident-records.ts';
-import { encodePostponeRule, type PostponeRule } from '../../core/postpone/stored-postpone-rule.ts';
 import {
   earlierCount,
   type LeasedOffsets,
@@ -9,6 +8,7 @@ import {
   readyCount,
   scheduledCount,
 } from '../../core/postpone/postponed-state-lookups.ts';
+import { encodePostponeRule, type PostponeRule } from '../../core/postpone/stored-postpone-rule.ts';
 import {
   type ChartPart,
   type ChartRead,

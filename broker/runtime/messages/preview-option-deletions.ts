@@ -12,12 +12,12 @@ import {
   soonMs,
   tighteningOf,
 } from '../../core/groups/detect-tighter-retention.ts';
-import { followsTtl } from '../../core/postpone/stored-postpone-rule.ts';
 import {
   readyCount,
   ruleById,
   scheduledCount,
 } from '../../core/postpone/postponed-state-lookups.ts';
+import { followsTtl } from '../../core/postpone/stored-postpone-rule.ts';
 import type { QueryOf, QueryResults } from '../queries/partition-query-types.ts';
 import { groupIn, type QuerySource, topicIn } from '../queries/query-source.ts';
 import { TimeSlicedReader } from '../queries/time-sliced-reader.ts';

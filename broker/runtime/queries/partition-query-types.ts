@@ -22,8 +22,8 @@ import type {
   MessageResult,
   UnleasedState,
 } from '../../core/partition/input-and-effect-types.ts';
-import type { EncodedRule, PostponeRule } from '../../core/postpone/stored-postpone-rule.ts';
 import type { UnpostponedCounts } from '../../core/postpone/postponer.ts';
+import type { EncodedRule, PostponeRule } from '../../core/postpone/stored-postpone-rule.ts';
 import type { ChartPart, ChartRead } from '../charts/read-charts.ts';
 import type { ErrorCounts } from '../diagnosis/error-count-types.ts';
 import type { SchedulePart } from '../schedules/read-schedule-progress.ts';

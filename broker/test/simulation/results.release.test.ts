@@ -1,8 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { Entry } from '../../../proto/log/protobuf-types.ts';
-import type { Delivery } from '../../router/messages/message-types.ts';
 import type { EndedMessage } from '../../router/messages/job-result-types.ts';
+import type { Delivery } from '../../router/messages/message-types.ts';
 import type { NaiveMessage, NaiveQueue } from './models/naive-queue.ts';
 import { Random } from './random.ts';
 import { Simulation } from './simulation.ts';

@@ -13,6 +13,8 @@ import { ownArchive } from '../find-install-archives.ts';
 import { isSingle, openCluster, requireAllServers } from '../inspect-cluster.ts';
 import type { Server } from '../inspect-server.ts';
 import { checkSettings, haveSettingsChanged, replaceSettings } from '../install-on-server.ts';
+import { base64 } from '../remote-shell.ts';
+import { recordStarted, recordStopped, stoppedText } from '../report-stopped-services.ts';
 import {
   awaitListening,
   awaitReady,
@@ -21,8 +23,6 @@ import {
   start,
   stop,
 } from '../restart-and-await-nodes.ts';
-import { base64 } from '../remote-shell.ts';
-import { recordStarted, recordStopped, stoppedText } from '../report-stopped-services.ts';
 import { readServerList } from '../server-list.ts';
 import {
   heldLevelIn,

@@ -9,8 +9,8 @@ import {
   type MemberMetadata,
 } from '../../../broker/core/cluster/recovery/member-metadata.ts';
 import { PartitionLog } from '../../../broker/core/log/partition-log.ts';
-import { heldReplicasOf, StoreMetadata } from '../../../broker/runtime/store/store-metadata.ts';
 import { storedLog } from '../../../broker/runtime/store/read-stored-log.ts';
+import { heldReplicasOf, StoreMetadata } from '../../../broker/runtime/store/store-metadata.ts';
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
 import type { StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
 

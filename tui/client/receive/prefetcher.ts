@@ -3,9 +3,9 @@ import { limits } from '../../../proto/limits.ts';
 import type { GroupMessages } from '../resources/receive-settle-browse-calls.ts';
 import type { AbortSignalLike } from '../transport/light-abort-controller.ts';
 import { Fetcher, type FetcherOptions } from './fetcher.ts';
-import type { RecreatedGroupGuard } from './recreated-group-guard.ts';
 import { PendingHolds } from './pending-nack-holds.ts';
 import { ReceivedMessage } from './received-message.ts';
+import type { RecreatedGroupGuard } from './recreated-group-guard.ts';
 import type { Settlement } from './settlement-types.ts';
 import type { Settler } from './settler.ts';
 

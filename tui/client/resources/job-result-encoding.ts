@@ -1,5 +1,5 @@
-import type { MessageEnd } from '../../../proto/http/wait-for-result-schemas.ts';
 import type { AckWithResult } from '../../../proto/http/messages.ts';
+import type { MessageEnd } from '../../../proto/http/wait-for-result-schemas.ts';
 import { limits } from '../../../proto/limits.ts';
 import {
   decodeBase64,

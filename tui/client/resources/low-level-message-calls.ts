@@ -1,4 +1,3 @@
-import type { MessageEnd } from '../../../proto/http/wait-for-result-schemas.ts';
 import type {
   CorrectionJson,
   CorrectResult,
@@ -9,6 +8,7 @@ import type {
   Refused,
 } from '../../../proto/http/messages.ts';
 import { messagePaths, queuePaths } from '../../../proto/http/paths.ts';
+import type { MessageEnd } from '../../../proto/http/wait-for-result-schemas.ts';
 import { fromMessageUuid } from '../../../proto/log/message-uuid.ts';
 import { randomId } from '../../../proto/shared/bytes.ts';
 import { ChasquiError } from '../chasqui-error.ts';

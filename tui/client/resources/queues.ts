@@ -1,4 +1,3 @@
-import type { MessageEnd } from '../../../proto/http/wait-for-result-schemas.ts';
 import type { CopyRequest, CopyResults } from '../../../proto/http/messages.ts';
 import { queuePaths } from '../../../proto/http/paths.ts';
 import type { CreateQueue, ListQueuesQuery, Queue, QueuePage } from '../../../proto/http/queues.ts';
@@ -8,6 +7,7 @@ import type {
   Job as JobJson,
   PrefixCount,
 } from '../../../proto/http/unique-jobs.ts';
+import type { MessageEnd } from '../../../proto/http/wait-for-result-schemas.ts';
 import { ChasquiError, missingNameError } from '../chasqui-error.ts';
 import { encodeJson } from '../send/encode-json.ts';
 import type { Sender } from '../send/sender.ts';

@@ -1,10 +1,10 @@
+import type { Refused } from '../../../proto/http/messages.ts';
+import { messagePaths } from '../../../proto/http/paths.ts';
 import type {
   EndsRequest,
   MessageEnd,
   MessageEnds,
 } from '../../../proto/http/wait-for-result-schemas.ts';
-import type { Refused } from '../../../proto/http/messages.ts';
-import { messagePaths } from '../../../proto/http/paths.ts';
 import { limits } from '../../../proto/limits.ts';
 import { randomId } from '../../../proto/shared/bytes.ts';
 import { ChasquiError, closedError, errorOfItem } from '../chasqui-error.ts';

@@ -7,9 +7,9 @@ import { usageError } from '../command-error.ts';
 import { FieldError } from '../command-form.ts';
 import { hasNodeAddress, unusedContextName } from '../connection/choose-login-context.ts';
 import { connectionProblemOf } from '../print/connection-error-advice.ts';
-import { checkContextName } from './validate-and-edit-context.ts';
 import { parseTypedAddresses } from './parse-addresses.ts';
 import { probeNode } from './probe-node.ts';
+import { checkContextName } from './validate-and-edit-context.ts';
 
 /** A broker that a user can log in to. */
 export interface VerifiedBroker {

@@ -19,9 +19,9 @@ import {
   deletionQuestion,
   selectionOf,
 } from './delete-matches.ts';
-import { warnRetainedPayloads } from './remaining-payload-warning.ts';
 import type { GroupKind } from './group-kind.ts';
 import { reportOtherMatches } from './postponed-matches-hint.ts';
+import { warnRetainedPayloads } from './remaining-payload-warning.ts';
 import { listedByName, withIneffectiveTerms } from './search-term-warnings.ts';
 
 const scopes = ['waiting', 'dead', 'all'] as const;

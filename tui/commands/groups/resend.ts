@@ -21,9 +21,9 @@ import { describeError } from '../print/describe-error.ts';
 import { text } from '../print/output-view.ts';
 import type { RefusedItem } from '../print/report-error.ts';
 import { needsPermission } from '../resource-commands.ts';
-import { warnRetainedPayloads } from './remaining-payload-warning.ts';
 import type { GroupKind } from './group-kind.ts';
 import { fetchDeadLetter } from './purge-pause-delete-commands.ts';
+import { warnRetainedPayloads } from './remaining-payload-warning.ts';
 import {
   fetchWaitingMessage,
   keptDueTime,

@@ -10,8 +10,8 @@ import type { PurgeResult, Topic, TopicMessageJson } from '../../client/client.t
 import { omitUndefined } from '../../operations/omit-undefined.ts';
 import { type PageRequest, paginate } from '../../operations/paginate.ts';
 import { duplicatesText } from '../../text/duplicates-text.ts';
-import { ageText, bytesText, countText, rateText } from '../../text/number-text.ts';
 import { optionDetails } from '../../text/format-option-values.ts';
+import { ageText, bytesText, countText, rateText } from '../../text/number-text.ts';
 import { safeText } from '../../text/safe-text.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';

@@ -3,8 +3,8 @@ import { quotaNames, quotaOptions, quotaSettings } from '../../../proto/quotas.t
 import type { AlteredUser, User, UserPatch } from '../../client/client.ts';
 import { omitUndefined } from '../../operations/omit-undefined.ts';
 import { paginate } from '../../operations/paginate.ts';
-import { countText } from '../../text/number-text.ts';
 import { optionSummary } from '../../text/format-option-values.ts';
+import { countText } from '../../text/number-text.ts';
 import { isQuotaFull, quotaBreakdownLines, quotaUsageText } from '../../text/quota-text.ts';
 import { type AnyCommand, type CommandContext, defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';

@@ -1,7 +1,7 @@
 import { deliveryOptions } from '../../../proto/options.ts';
 import { prettyJson } from '../../../proto/shared/text/json/json-format.ts';
-import { bytesText } from '../../text/number-text.ts';
 import { optionSummary } from '../../text/format-option-values.ts';
+import { bytesText } from '../../text/number-text.ts';
 import { exportActions } from '../dialogs/clipboard-save-pipe-actions.ts';
 import type { List } from '../lists/list.ts';
 import { type LazyLines, TextPane } from '../lists/text-pane.ts';

@@ -7,13 +7,13 @@ import { errorText } from '../broker-connection.ts';
 import { formField, openForm } from '../dialogs/form.ts';
 import type { Screen } from '../screen.ts';
 import type { BackgroundJob } from '../status-log-and-jobs.ts';
-import type { SavableMessageSet } from './savable-message-sets.ts';
 import {
   createSaveState,
   refuseWhileSaving,
   type SaveRecord,
   saveJobName,
 } from './delete-after-save-guard.ts';
+import type { SavableMessageSet } from './savable-message-sets.ts';
 import { checkNewFile, writePrivateFile } from './write-private-file.ts';
 
 /** The most messages in one file. Their ids stay in memory. */

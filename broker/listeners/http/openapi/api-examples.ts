@@ -1,7 +1,6 @@
 import type * as nodes from '../../../../proto/http/cluster.ts';
 import type * as feeds from '../../../../proto/http/feeds.ts';
 import type * as access from '../../../../proto/http/grants-and-tokens.ts';
-import type * as results from '../../../../proto/http/wait-for-result-schemas.ts';
 import type * as messages from '../../../../proto/http/messages.ts';
 import type * as clients from '../../../../proto/http/mqtt-clients.ts';
 import type * as queues from '../../../../proto/http/queues.ts';
@@ -9,6 +8,7 @@ import type * as schedules from '../../../../proto/http/schedules.ts';
 import type * as subscriptions from '../../../../proto/http/subscriptions.ts';
 import type * as topics from '../../../../proto/http/topics.ts';
 import type * as users from '../../../../proto/http/users.ts';
+import type * as results from '../../../../proto/http/wait-for-result-schemas.ts';
 import { groupOptions, withDefaults } from '../../../../proto/options.ts';
 
 /** Builds a timestamp for the API examples from a time of day, on a fixed date. */

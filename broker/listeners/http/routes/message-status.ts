@@ -1,12 +1,12 @@
 import { Type } from 'typebox';
 import { exactObject } from '../../../../proto/http/common-schemas.ts';
+import { EndedPoll, MessageStatus, MessageStatusQuery } from '../../../../proto/http/messages.ts';
 import {
   EndQuery,
   EndsRequest,
   MessageEnd,
   MessageEnds,
 } from '../../../../proto/http/wait-for-result-schemas.ts';
-import { EndedPoll, MessageStatus, MessageStatusQuery } from '../../../../proto/http/messages.ts';
 import { sumOf } from '../../../../proto/shared/sum.ts';
 import { BrokerError } from '../../../core/broker-error.ts';
 import { endJson, endsJson } from '../bodies/job-result-json.ts';

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { MessageEnds } from '../../../../proto/http/wait-for-result-schemas.ts';
 import { messagePaths } from '../../../../proto/http/paths.ts';
+import type { MessageEnds } from '../../../../proto/http/wait-for-result-schemas.ts';
 import type { ClusterClient } from './cluster-client.ts';
 import type { History } from './history.ts';
 

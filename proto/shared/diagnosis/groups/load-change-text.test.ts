@@ -1,8 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { adviceOf, anyQueue, findingLinesOf } from '../advice.ts';
-import { changeLines } from './load-change-text.ts';
 import type { LoadChanges } from './load-change-facts.ts';
+import { changeLines } from './load-change-text.ts';
 
 const now = Date.parse('2030-01-01T03:10:00Z');
 const at = '2030-01-01T03:02:10.000Z';

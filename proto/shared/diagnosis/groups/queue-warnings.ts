@@ -16,8 +16,8 @@ import {
 import { deliveryLimitOf, isDeliveryStopped } from './delivery-limits.ts';
 import { allowedWait, chosenWait } from './finding-tolerances.ts';
 import { isConsumed } from './health-facts.ts';
-import { changeLines } from './load-change-text.ts';
 import { changeFacts } from './load-change-facts.ts';
+import { changeLines } from './load-change-text.ts';
 import { expiringRow } from './lost-messages.ts';
 import { onHoldRow } from './on-hold-cause.ts';
 import { withPostponeOffer } from './postpone-advice.ts';

@@ -18,8 +18,8 @@ import { isLosingMessages } from './failed-attempt-rules.ts';
 import { allowedWait } from './finding-tolerances.ts';
 import { type GroupHealth, hasConsumers, isConsumed, overdueMs } from './health-facts.ts';
 import { growingHolder } from './lease-count-growth.ts';
-import { changeLines } from './load-change-text.ts';
 import { changeFacts, changesIn } from './load-change-facts.ts';
+import { changeLines } from './load-change-text.ts';
 import { adviseOnWait, freeSlotsOf } from './wait-advice.ts';
 
 const sendingMs = 5_000;

@@ -13,11 +13,11 @@ import {
 import type { CauseEffect } from '../cause-harm-ranking.ts';
 import { listedCausesMax } from '../comparison/failure-cause-types.ts';
 import { instantOf } from '../format-text.ts';
+import { failureRows } from './failure-cause-definitions.ts';
 import { allowedWait } from './finding-tolerances.ts';
 import type { GroupHealth } from './health-facts.ts';
 import { lostMessagesRow } from './lost-messages.ts';
 import { postponedRow } from './postponed-messages.ts';
-import { failureRows } from './failure-cause-definitions.ts';
 import { warningRows } from './queue-warnings.ts';
 import { keepingUpRow } from './throughput-causes.ts';
 

@@ -8,9 +8,9 @@ import {
 } from '../../../operations/cluster/replica-placement-text.ts';
 import { toAscii } from '../../terminal/ascii.ts';
 import { type ScreenSetup, TestScreen, withScreen } from '../../test/with-screen.ts';
+import { LeaderChangeTracker } from './classify-partition-health.ts';
 import { dataSafetyOf } from './data-safety-text.ts';
 import { cellSigns } from './node-map.ts';
-import { LeaderChangeTracker } from './classify-partition-health.ts';
 
 const clusterProblems = (cluster: Cluster) => causesIn(cluster).map(findingOf);
 

@@ -9,15 +9,15 @@ import type { Screen, ScreenView } from '../../screen.ts';
 import { type Box, type Size, splitRows } from '../../terminal/areas-and-borders.ts';
 import { factLines, type LabelledValues } from '../../terminal/labelled-values.ts';
 import { span } from '../../terminal/styled-line.ts';
-import { nodeFacts, partitionFacts, partitionName } from './cluster-text.ts';
-import { NodeMap } from './node-map.ts';
-import { contentFacts } from './partition-contents.ts';
 import {
   type ClusterNode,
   type ClusterPartition,
   isStandalone,
   possibleLeaders,
 } from './classify-partition-health.ts';
+import { nodeFacts, partitionFacts, partitionName } from './cluster-text.ts';
+import { NodeMap } from './node-map.ts';
+import { contentFacts } from './partition-contents.ts';
 import { leaderChanges, PartitionPane } from './partition-list-pane.ts';
 
 export const clusterView: ScreenView = {

@@ -22,14 +22,14 @@ import {
   wrapFacts,
 } from '../../terminal/styled-line.ts';
 import { fitText, truncateName } from '../../terminal/text-width.ts';
-import { freeSpaceText, nodeState, uptime } from './cluster-text.ts';
-import { causesOfSafety, type DataSafety, dataSafetyOf } from './data-safety-text.ts';
 import {
   type ClusterNode,
   type ClusterPartition,
   isStandalone,
   troubleOf,
 } from './classify-partition-health.ts';
+import { freeSpaceText, nodeState, uptime } from './cluster-text.ts';
+import { causesOfSafety, type DataSafety, dataSafetyOf } from './data-safety-text.ts';
 import type { PartitionPane } from './partition-list-pane.ts';
 import { moveLines } from './partition-moves.ts';
 

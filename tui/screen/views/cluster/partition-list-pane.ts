@@ -15,8 +15,6 @@ import {
   span,
 } from '../../terminal/styled-line.ts';
 import { truncateName } from '../../terminal/text-width.ts';
-import { partitionSummary } from './cluster-text.ts';
-import { contentText } from './partition-contents.ts';
 import {
   type ClusterPartition,
   isStandalone,
@@ -24,6 +22,8 @@ import {
   partitionsByTrouble,
   troubleOf,
 } from './classify-partition-health.ts';
+import { partitionSummary } from './cluster-text.ts';
+import { contentText } from './partition-contents.ts';
 
 const troubleTokens = {
   'without a leader': 'danger',

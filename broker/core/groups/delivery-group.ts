@@ -137,8 +137,8 @@ export class DeliveryGroup {
   /** The records of the group's incidents, oldest first. Only its first partition has them. */
   incidents = noIncidents;
   /**
-   * The offset of the entry that contradicted this state (miscounted-group-rules.ts), or 0 if the counts
-   * are exact.
+   * The offset of the entry that contradicted this state (miscounted-group-rules.ts), or 0 if the
+   * counts are exact.
    */
   miscountedAt = 0;
   readonly leaseHandover = new HandedOverLeases();

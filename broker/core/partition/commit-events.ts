@@ -30,7 +30,8 @@ export abstract class CommitListener {
   /** Messages are ready after a failure, a delay or a redrive. `onOffered` comes first. */
   onRequeued?(group: DeliveryGroup, offsets: readonly number[]): void;
   /**
-   * The state machine has ignored an entry that settles or returns messages (`miscounted-group-rules.ts`).
+   * The state machine has ignored an entry that settles or returns messages
+   * (`miscounted-group-rules.ts`).
    */
   onIgnored?(group: DeliveryGroup): void;
   /** A group's rule of postponement was set or ended. */

@@ -23,8 +23,8 @@
 //    any more (`merge-stored-findings.ts`).
 // 3. The records are part of the partition's state (`incident-records.ts`), so replicas and
 //    checkpoints have them. A new leader continues each lasting incident, and
-//    `stored-baseline-stats.ts` gives it the stats that it never saw. `add-findings-to-verdict.ts` responds
-//    from the records.
+//    `stored-baseline-stats.ts` gives it the stats that it never saw. `add-findings-to-verdict.ts`
+//    responds from the records.
 //
 // No write is repeated. After a refusal or an error, the next survey or inspection finds the same
 // difference between the group and its record.

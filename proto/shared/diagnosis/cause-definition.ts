@@ -4,7 +4,8 @@
 // the caller may not see, and only then writes its words. So a private fact cannot reach a sentence
 // by mistake. Commands and screen call the row's advice with the facts that they got, so they all
 // give the same advice. The reference page is made from the rows too. The rows are in
-// failure-cause-definitions.ts, queue-warnings.ts and node-causes.ts, or in the files that these import.
+// failure-cause-definitions.ts, queue-warnings.ts and node-causes.ts, or in the files that these
+// import.
 
 import type { ReplicaCatchUp } from '../replica-catch-up.ts';
 import type { CauseEffect, HarmClass } from './cause-harm-ranking.ts';

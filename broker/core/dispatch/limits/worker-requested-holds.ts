@@ -62,7 +62,10 @@ export function halfLifeOf(group: DeliveryGroup, offset: number, publishedAt: nu
   return Math.floor((start + group.deadlineOf(offset, publishedAt)) / 2);
 }
 
-/** The holds of a partition's groups, in its leader's memory. `holds/hold-bypass-handler.ts` ends them. */
+/**
+ * The holds of a partition's groups, in its leader's memory. `holds/hold-bypass-handler.ts` ends
+ * them.
+ */
 export class Holds {
   /** Group id → key → hold. */
   readonly byGroup = new Map<number, Map<number, Hold>>();

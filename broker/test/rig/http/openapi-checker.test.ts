@@ -89,7 +89,7 @@ test('a code that is not listed, not in the catalogue, or has another status is 
   );
   assert.throws(
     () => check({ ...notFound, body: { ...notFound.body, status: 400 } }),
-    /has status 404, told 400/,
+    /has status 404, the body says 400/,
   );
   assert.throws(
     () => check({ ...notFound, body: { ...notFound.body, title: 'Oops' } }),

@@ -185,7 +185,7 @@ test('a tenant with a limit of 2 who cancels and resends ten times never runs 3'
         await send('job');
         const { ready, leased } = (await jobs.info()).counts;
         assert.equal([ready, leased], [1, 1]);
-        assert.match(JSON.stringify(await jobs.why()), '(1 cancelled but not stopped yet)');
+        assert.match(JSON.stringify(await jobs.why()), 'with 1 cancelled but not stopped yet');
 
         await pass(1_000);
         await waitUntil('the new job runs', () => running.length === 2 + round);

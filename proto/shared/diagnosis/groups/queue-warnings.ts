@@ -33,7 +33,7 @@ const keyWords = ({ key }: CauseFacts): string => (key ? `Key "${key}"` : 'A key
 
 function keyLimitText({ max, cancelled }: { max: number; cancelled?: number | undefined }): string {
   const jobs = cancelled
-    ? ` leased (${formatCount(cancelled)} cancelled but not stopped yet)`
+    ? ` leased, with ${formatCount(cancelled)} cancelled but not stopped yet`
     : ' leased';
   return `${formatCount(max)}${jobs}, so its other messages wait.`;
 }

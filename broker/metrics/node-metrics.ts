@@ -158,7 +158,7 @@ export class NodeMetrics {
     });
     metrics.chasqui_broken_links.set(stats.brokenLinks);
     metrics.chasqui_sick_nodes.reset();
-    for (const { node, kind, peer = '', peers = peer } of stats.sicknesses) {
+    for (const { node, kind, peer = '', peers = peer } of stats.healthProblems) {
       metrics.chasqui_sick_nodes.set({ node, problem: kind, peer: peers }, 1);
     }
     setByLabel(metrics.chasqui_partitions, 'role', {

@@ -269,7 +269,7 @@ export class NodeRuntime {
       ...partitionStats(this.#hosted, this.membership.replicationFactor),
       isReady: this.#state === 'serving' && !this.connectivity.isCutOff && !this.isStoreUnavailable,
       brokenLinks: this.connectivity.brokenLinks.length,
-      sicknesses: this.health.sicknesses,
+      healthProblems: this.health.problems,
       isCoordinatorReachable: this.membership.isReachable,
       coordinatorServers: this.membership.coordinatorServers ?? [],
       refusingSends: refusingSends(this.#hosted, this.membership, this.freeBytes),

@@ -39,7 +39,7 @@ interface WatchedNode {
  */
 export class NodeHealth {
   /** The problems of the whole cluster at the last check. */
-  sicknesses: readonly HealthProblem[] = [];
+  problems: readonly HealthProblem[] = [];
   readonly #node: WatchedNode;
   readonly #tools: HealthDependencies;
   readonly #checkIntervalMs: number;
@@ -117,11 +117,11 @@ export class NodeHealth {
 
   /** The health problem for which the sends and acks of a partition wait, if there is one. */
   delaying(record: PartitionRecord | undefined): HealthProblem | undefined {
-    if (record === undefined || this.sicknesses.length === 0) {
+    if (record === undefined || this.problems.length === 0) {
       return undefined;
     }
     const inSync = record.inSync.map(({ node }) => node);
-    return this.sicknesses.find((problem) => isDelayedBy(problem, record.replicas, inSync));
+    return this.problems.find((problem) => isDelayedBy(problem, record.replicas, inSync));
   }
 
   get #isStoreHung(): boolean {
@@ -144,7 +144,7 @@ export class NodeHealth {
       problems: [...report, ...this.#clockProblems(node)],
     }));
     this.#byNode = new Map(nodes.map((node) => [node.name, node.problems]));
-    this.sicknesses = healthProblemsOf(nodes);
+    this.problems = healthProblemsOf(nodes);
     if (this.#isStoreHung) {
       for (const giveUp of this.#readers) {
         giveUp(undefined);

@@ -27,7 +27,7 @@ class World {
   readonly watches = new Map(
     names.map((name) => [name, new StallAndFlapDetector(name, checkMs, 0)]),
   );
-  /** All sicknesses that any node has ever known. */
+  /** All health problems that any node has ever known. */
   readonly accused = new Set<string>();
   readonly #heartbeats = new Map(names.map((name) => [name, new Map<string, Heartbeat>()]));
 
@@ -48,7 +48,7 @@ class World {
     this.watches.set(name, new StallAndFlapDetector(name, checkMs, this.now));
   }
 
-  sicknessesAt(name: string): string[] {
+  problemsAt(name: string): string[] {
     const watch = this.watches.get(name)!;
     const reported = [[name, watch.problems(this.now)] as const, ...watch.peerProblems(this.now)];
     const found = healthProblemsOf(reported.map(([name, problems]) => ({ name, problems })));
@@ -73,7 +73,7 @@ class World {
     this.watches
       .get(name)!
       .check(received, { isServing: this.isServing, runnableMs: this.isBusy ? now : 0 }, now);
-    for (const problem of this.sicknessesAt(name)) {
+    for (const problem of this.problemsAt(name)) {
       this.accused.add(problem);
     }
   }
@@ -84,7 +84,7 @@ function expectSteady(world: World, wanted: string): void {
   for (let ms = 0; ms < 60_000; ms += 500) {
     world.run(500);
     for (const name of names.filter((name) => !world.isPaused(world.now - checkMs, name))) {
-      assert.equal(world.sicknessesAt(name), [wanted], `${name} at ${world.now}`);
+      assert.equal(world.problemsAt(name), [wanted], `${name} at ${world.now}`);
     }
   }
 }
@@ -132,10 +132,10 @@ test('a series ends 15 s after its last outage, and one more outage does not rev
   const world = new World();
   world.isPaused = (now, node) => node === 'n3' && periodic(2_000, 6_000)(now) && now < 120_000;
   world.run(73_000);
-  assert.equal(world.sicknessesAt('n1'), []);
+  assert.equal(world.problemsAt('n1'), []);
   world.isPaused = (now, node) => node === 'n3' && now < 135_000;
   world.run(3_000);
-  assert.equal(world.sicknessesAt('n1'), []);
+  assert.equal(world.problemsAt('n1'), []);
 });
 
 test('a node that stays silent is no longer expected back, and its problems are forgotten', () => {
@@ -146,7 +146,7 @@ test('a node that stays silent is no longer expected back, and its problems are 
   assert.not(world.watches.get('n1')!.isIntermittent('n2', world.now));
   world.run(8_000);
   assert.not(world.watches.get('n1')!.isIntermittent('n3', world.now));
-  assert.equal(world.sicknessesAt('n1'), []);
+  assert.equal(world.problemsAt('n1'), []);
 });
 
 const harmless: Readonly<Record<string, (world: World) => void>> = {

@@ -198,7 +198,7 @@ test('a disk that stalls for 2.2 s in every 13 is named, and its node stays in s
     await cluster.pass(12);
   }
   assert.equal(
-    health.sicknesses.map(({ kind, node, outages }) => [kind, node, outages]),
+    health.problems.map(({ kind, node, outages }) => [kind, node, outages]),
     [['store_slow', 'n3', 5]],
   );
   assert.is(cluster.setsOf('n3'), 4);

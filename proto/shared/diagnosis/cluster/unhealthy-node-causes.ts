@@ -57,8 +57,8 @@ function withSpare<Found extends Omit<HealthProblem, 'kind'>>(
       complete.length >= Math.max(2, minInSync) && left.some(({ name }) => inSync.includes(name))
     );
   });
-  const sicknesses = healthProblemsOf(nodes).length;
-  return isSpare && coordinatorReachable && sicknesses === 1
+  const problemCount = healthProblemsOf(nodes).length;
+  return isSpare && coordinatorReachable && problemCount === 1
     ? { ...found, spare: found.node }
     : found;
 }

@@ -100,29 +100,11 @@ test("the program's messages link to a section, not to a whole page", () => {
   );
 });
 
-/** The sections that the messages and events of released programs name. */
-const releasedLinks = [
-  'cluster.md#move-to-another-zookeeper',
-  'cluster.md#settings',
-  'cluster.md#try-a-restore',
-  'cluster.md#who-deleted-or-purged',
-  'codes.md#events',
-  'codes.md#metrics',
-  'coming-from.md#moving-from-mosquitto',
-  'databases.md#back-up-and-restore',
-  'install.md#windows',
-  'production.md#back-up-and-restore',
-  'production.md#keep-finished-messages-longer',
-  'programs.md#packed-batches',
-  'queues.md#let-the-others-through',
-  'queues.md#moved-dead-letters-after-a-restore',
-  'secrets.md#replace-the-signing-key',
-  'topics.md#automatic-topics',
-  'upgrading.md#steps',
-];
+/** The pages and sections that the messages, events, alerts and types of any release name. */
+const releasedLinks: string[] = JSON.parse(read('broker/test/compat/released-links.json'));
 
-test('every section that a released program names keeps its location', () => {
-  const moved = releasedLinks.filter((link) => !isSection(`docs/${link}`));
+test('every page and section that a released program names keeps its location', () => {
+  const moved = releasedLinks.filter((link) => !exists(link));
   assert.equal(moved, []);
 });
 
@@ -140,7 +122,7 @@ test('every alert rule links to a section of the manual', () => {
 });
 
 /** Pages that released packages name, and that only link to their new location. */
-const movedPages = ['internals/plugins.md'];
+const movedPages = ['events.md', 'internals/plugins.md', 'metrics.md'];
 
 test('the index has one row with a question for each page, and the README links to the index', () => {
   const rows = read('docs/README.md').matchAll(/^\| \[.*\]\((.*)\) \| .*\? \|$/gm);

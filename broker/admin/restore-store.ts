@@ -71,7 +71,7 @@ export async function restoreStore(
 }
 
 const formatAdvice =
-  'Unpack a compressed backup first. For the dump of a database, see docs/databases.md#dumps.';
+  'Unpack a compressed backup first. For the dump of a database, see docs/backups.md#dumps.';
 
 const inStep = (step: RestoreStep, { signal, onProgress }: RestoreOptions): BackupOptions => ({
   signal,

@@ -1,4 +1,4 @@
-// How the memory budgets work together. docs/rules/memory.md lists them, and
+// How the memory budgets work together. docs/limits.md lists them, and
 // docs/internals/memory.md says what each listener keeps in them.
 //
 // The problem. A client can make a node hold memory at little cost to itself: it opens connections,

@@ -1,4 +1,4 @@
-// Shares the node's limit on open webhook requests. docs/rules/webhooks.md has the rules.
+// Shares the node's limit on open webhook requests. docs/webhooks.md has the rules.
 import { readFileSync } from 'node:fs';
 import { limits } from '../../proto/limits.ts';
 

@@ -1,4 +1,4 @@
-// Decides what a response means for the message and for the target. docs/rules/webhooks.md has the
+// Decides what a response means for the message and for the target. docs/webhooks.md has the
 // rules as a table.
 //
 // A failed request has one of two causes: the target is down, or the target cannot handle this one

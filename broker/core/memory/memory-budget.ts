@@ -61,7 +61,7 @@ export interface BudgetRefusal {
   readonly bytes: number;
 }
 
-/** The memory that a node gives to one kind of thing. docs/rules/memory.md lists the budgets. */
+/** The memory that a node gives to one kind of thing. docs/limits.md lists the budgets. */
 export class MemoryBudget extends ByteTally {
   readonly name: string;
   readonly bytesMax: number;

@@ -1,4 +1,4 @@
-// Follows "Where a message's data lives" in docs/rules/production.md, and searches a backup's
+// Follows "Where a message's data lives" in docs/production.md, and searches a backup's
 // bytes.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -253,4 +253,4 @@ async function refuseLiveCluster(
 }
 
 const besideLiveText = (url: string, nodes: string) =>
-  `The cluster is running at ${url}, and the restored stores of ${nodes} still have its secret. For a trial, give them a new secret and a new path: see docs/cluster.md#try-a-restore. To replace that cluster, stop its nodes first.`;
+  `The cluster is running at ${url}, and the restored stores of ${nodes} still have its secret. For a trial, give them a new secret and a new path: see docs/backups.md#try-a-restore. To replace that cluster, stop its nodes first.`;

@@ -1,4 +1,4 @@
-// Runs the example imports through the mishaps that docs/bullmq.md describes.
+// Runs the example imports through the mishaps that docs/coming-from.md#move-from-bullmq describes.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';

@@ -4,7 +4,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 
 const guides =
-  'access browser databases definitions hosting install mqtt payloads plugins production programs queues quotas results schedules screen secrets sqs topics webhooks why workers';
+  'access browser databases definitions install mqtt plugins production programs queues quotas results schedules screen secrets sqs topics webhooks why workers';
 const pages = guides
   .split(' ')
   .map((name) => ({ name, text: readFileSync(`docs/${name}.md`, 'utf8') }));

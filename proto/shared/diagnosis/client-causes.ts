@@ -130,7 +130,7 @@ export const clientRows: readonly ClientCauseRow[] = [
   {
     cause: 'device_logins_fail',
     harm: 'failed',
-    meaning: `The [known devices](mqtt.md#devices-in-trouble) of a user were refused ${failedLoginsMin} times, and have not logged in since.`,
+    meaning: `The [known devices](../mqtt.md#devices-in-trouble) of a user were refused ${failedLoginsMin} times, and have not logged in since.`,
     // The clients count together, because many devices take a new id for each attempt.
     find: (symptoms) => (totalOf(symptoms) >= failedLoginsMin ? symptoms : []),
     title: 'Devices cannot log in',
@@ -143,7 +143,7 @@ export const clientRows: readonly ClientCauseRow[] = [
   {
     cause: 'dropped_publishes',
     harm: 'lost',
-    meaning: 'A node has [refused a publish](mqtt.md#when-a-message-cannot-be-published).',
+    meaning: 'A node has [refused a publish](../mqtt.md#when-a-message-cannot-be-published).',
     title: 'Dropped MQTT publishes',
     happened: (count) => `lost ${counted(count, 'message')}`,
     advise: (facts) => ({
@@ -175,7 +175,7 @@ export const clientRows: readonly ClientCauseRow[] = [
   {
     cause: 'keep_alive_missed',
     harm: 'failed',
-    meaning: `A node has closed ${missedKeepAlivesMin} connections of one MQTT client because it [was silent for too long](mqtt.md#devices-in-trouble).`,
+    meaning: `A node has closed ${missedKeepAlivesMin} connections of one MQTT client because it [was silent for too long](../mqtt.md#devices-in-trouble).`,
     find: atLeast(missedKeepAlivesMin),
     title: 'Devices miss their keep-alive',
     happened: (count) => `timed out ${times(count)}`,
@@ -187,7 +187,7 @@ export const clientRows: readonly ClientCauseRow[] = [
   {
     cause: 'program_logins_fail',
     harm: 'failed',
-    meaning: `The password or a token of a user [was refused](access.md#refused-programs) ${refusalsMin} times over REST, the SDK's socket or SQS.`,
+    meaning: `The password or a token of a user [was refused](../access.md#refused-programs) ${refusalsMin} times over REST, the SDK's socket or SQS.`,
     find: atLeast(refusalsMin),
     title: 'Programs cannot log in',
     advise: (facts) => ({
@@ -198,7 +198,7 @@ export const clientRows: readonly ClientCauseRow[] = [
   {
     cause: 'permission_refused',
     harm: 'lost',
-    meaning: `A program [was refused](access.md#refused-programs) ${refusalsMin} times because it may not send or receive.`,
+    meaning: `A program [was refused](../access.md#refused-programs) ${refusalsMin} times because it may not send or receive.`,
     find: atLeast(refusalsMin),
     title: 'Programs lack a permission',
     advise: (facts) => ({ look: accessCheck(facts), ...permissionAdvice(facts) }),

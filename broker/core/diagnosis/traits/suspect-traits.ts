@@ -1,6 +1,6 @@
 // Lists the traits that one set of messages has more often than another. Failed, waiting and
 // running messages all begin here, and each question then applies its own test.
-// docs/internals/how-why-works.md explains the whole.
+// docs/internals/diagnosis.md explains the whole.
 import type { Steps } from '../../../../proto/shared/stepwise-work.ts';
 import { countTraits } from './count-traits.ts';
 import { isMonotonicField } from './monotonic-fields.ts';

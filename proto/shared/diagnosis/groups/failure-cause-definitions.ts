@@ -231,7 +231,7 @@ export const failureRows = [
   }),
   defineQueueCause({
     cause: 'webhook_stopped',
-    meaning: 'The webhook has [lost its permissions](webhooks.md#rights).',
+    meaning: 'The webhook has [lost its permissions](../webhooks.md#permissions).',
     find: ({ symptoms: { webhookStopped } }) => webhookStopped && { facts: webhookStopped },
     facts: { owner: 'public', setBy: 'public', endedToken: 'public' },
     sentence: (facts) => `Webhook stopped: ${webhookStopText(facts)}`,
@@ -250,7 +250,7 @@ export const failureRows = [
   }),
   defineQueueCause({
     cause: 'webhook_down',
-    meaning: "The webhook's [target is down](webhooks.md#while-the-target-is-down).",
+    meaning: "The webhook's [target is down](../webhooks.md#while-the-target-is-down).",
     since: 'the start of the outage',
     find(health) {
       const { webhookDown, changes } = health.symptoms;
@@ -282,7 +282,8 @@ export const failureRows = [
   }),
   defineQueueCause({
     cause: 'dead_not_moved',
-    meaning: 'Dead letters [cannot be moved](queues.md#when-dead-letters-cannot-be-moved).',
+    meaning:
+      'Dead letters [cannot be moved](../dead-letters.md#when-dead-letters-cannot-be-moved).',
     find: ({ symptoms: { notMoved } }) => notMoved && { facts: { ...notMoved } },
     facts: { target: 'public', reason: 'public' },
     sentence: ({ target, reason }) =>
@@ -337,7 +338,7 @@ export const failureRows = [
   defineQueueCause({
     cause: 'failing',
     meaning:
-      '10 % of the [recent attempts](#samples-and-counts) failed, or more than `--allow-failures`. Also, a failed message waits, or one was returned for a retry within a minute. `error` is the most common of 20 messages.',
+      '10 % of the [recent attempts](../why.md#samples-and-counts) failed, or more than `--allow-failures`. Also, a failed message waits, or one was returned for a retry within a minute. `error` is the most common of 20 messages.',
     find(health) {
       if (!hasFailures(health)) {
         return undefined;

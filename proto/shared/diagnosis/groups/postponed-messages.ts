@@ -82,7 +82,7 @@ function endText({ endsInMs = 0, whenIdle }: ReportedRule): string {
 export const postponedRow = defineQueueCause({
   cause: 'postponed',
   meaning:
-    'The queue has [postponed](queues.md#postponing) messages, or a rule that postpones them. This is normal. `or` is a JSON list of further searches, and `whenIdle` is 1 if set. `endsInMs` is 0 once the rule covers no new messages.',
+    'The queue has [postponed](../postponing-and-holds.md#postponing) messages, or a rule that postpones them. This is normal. `or` is a JSON list of further searches, and `whenIdle` is 1 if set. `endsInMs` is 0 once the rule covers no new messages.',
   since: 'the rule',
   find({ postponed = 0, postponedEarlier, symptoms: { postponeRule: rule }, featureLevel, now }) {
     if (rule === undefined && postponed === 0) {

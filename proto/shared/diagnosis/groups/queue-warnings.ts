@@ -42,7 +42,8 @@ export const warningRows = [
   waitsForNodeRow,
   defineQueueCause({
     cause: 'paused',
-    meaning: 'The queue is paused, and messages are ready or [runnable](queues.md#postponing).',
+    meaning:
+      'The queue is paused, and messages are ready or [runnable](../postponing-and-holds.md#postponing).',
     since: 'the oldest message',
     find(health) {
       const facts = deliverableCounts(health);
@@ -69,7 +70,7 @@ export const warningRows = [
   defineQueueCause({
     cause: 'webhook_waiting',
     meaning:
-      'The node has no free [connection](webhooks.md#connections-of-a-node) for the webhook.',
+      'The node has no free [connection](../webhooks.md#connections-of-a-node) for the webhook.',
     find(health) {
       const { webhookWaiting } = health.symptoms;
       const waiting = deliverableCounts(health);
@@ -127,7 +128,7 @@ export const warningRows = [
   defineQueueCause({
     cause: 'no_consumers',
     meaning:
-      'Messages are ready or [runnable](queues.md#postponing), but no consumer waits, has a lease, or has acked within 5 s. Leases do not count if no worker has [polled or settled for long](#lateness).',
+      'Messages are ready or [runnable](../postponing-and-holds.md#postponing), but no consumer waits, has a lease, or has acked within 5 s. Leases do not count if no worker has [polled or settled for long](../why.md#lateness).',
     since: 'the oldest message',
     find(health) {
       const { counts, oldestAt, symptoms, now } = health;
@@ -261,7 +262,7 @@ export const warningRows = [
   defineQueueCause({
     cause: 'key_at_limit',
     meaning:
-      '`--max-leased-per-key` is [the limit](#the-limit). `key` has the most messages beyond it.',
+      '`--max-leased-per-key` is [the limit](../why.md#the-limit). `key` has the most messages beyond it.',
     find(health) {
       const { fullKey, keys, changes } = health.symptoms;
       if (!fullKey || deliveryLimitOf(health) !== 'maxLeasedPerKey') {
@@ -298,7 +299,7 @@ export const warningRows = [
   }),
   defineQueueCause({
     cause: 'rate_limited',
-    meaning: '`--rate` is [the limit](#the-limit), and messages are ready.',
+    meaning: '`--rate` is [the limit](../why.md#the-limit), and messages are ready.',
     find(health) {
       const { symptoms, counts, options, featureLevel } = health;
       const { ready } = counts;
@@ -352,7 +353,7 @@ export const warningRows = [
   expiringRow,
   defineQueueCause({
     cause: 'dedup_full',
-    meaning: 'The partition has [forgotten dedup ids early](queues.md#dedup-windows).',
+    meaning: 'The partition has [forgotten dedup ids early](../unique-jobs.md#dedup-windows).',
     since: 'the last such id',
     find: ({ symptoms: { forgetsIds: cut } }) =>
       cut && { since: cut.since, facts: { partition: cut.partition, earlyMs: cut.earlyMs } },
@@ -372,7 +373,7 @@ export const warningRows = [
   defineQueueCause({
     cause: 'kept_ids_cut',
     meaning:
-      'Within the last hour, [kept ids](results.md#kept-ids) ended before the age limit of the history. `limit` is `historyBytes` or `disk`.',
+      'Within the last hour, [kept ids](../results.md#kept-ids) ended before the age limit of the history. `limit` is `historyBytes` or `disk`.',
     since: 'the last such end',
     find({ symptoms: { keptIdsCut } }) {
       if (!keptIdsCut) {

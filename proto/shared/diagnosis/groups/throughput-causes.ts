@@ -167,7 +167,7 @@ export const fallingBehindRow = defineQueueCause({
 export const waitsForNodeRow = defineQueueCause({
   cause: 'sick_node',
   meaning:
-    'Sends and acks wait for an [unhealthy node](#sick-nodes). `problem` is the `kind` of its cause. Its possible side effects are omitted, and `ready` is set if the queue falls behind.',
+    'Sends and acks wait for an [unhealthy node](../why.md#unhealthy-nodes). `problem` is the `kind` of its cause. Its possible side effects are omitted, and `ready` is set if the queue falls behind.',
   find(health) {
     const { sickness } = health.symptoms;
     if (sickness === undefined) {

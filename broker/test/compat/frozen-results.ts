@@ -16,7 +16,7 @@ function byRun(results: unknown): Record<string, unknown> {
 /** Lists the frozen entries that the current results lack, as paths. */
 export function missingResults(frozen: unknown, current: unknown): string[] {
   const promised = byRun(structuredClone(frozen));
-  // `queue resend` adds no dedup id of its own since 0.5.0, as docs/upgrading.md says.
+  // `queue resend` adds no dedup id of its own since 0.5.0, as docs/older-upgrades.md says.
   const resent = promised['queue receive failed, run 2'] as { rows: { dedupId?: string }[] };
   delete resent.rows[0]!.dedupId;
 

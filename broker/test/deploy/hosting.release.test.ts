@@ -20,7 +20,8 @@ import { missingMounts, startInstance, startProxy } from './hosting-platform.ts'
 
 const test = testUnless(missingMounts() ?? missingPackage(...postgresPackages, 'bsdutils'));
 
-const [start, ...steps] = commandsOf('docs/install.md#run-a-node-on-a-hosting-platform');
+/** The only `sh` and `js` samples of the page are those for hosting platforms. */
+const [start, ...steps] = commandsOf('docs/install.md');
 const startCommand = start!.command.replace('0.0.0.0', '127.0.0.1');
 /** The password that the person at the test's terminal types. */
 const password = 'correct horse';

@@ -6,7 +6,7 @@ const test = testUnless(missingPackage('bsdutils'));
 
 /** These pages are generated, or need more than one plain node. They have tests of their own. */
 const testedElsewhere =
-  /^(?:cluster|commands|databases|hosting|mqtt|sdk|sqs|troubleshooting|tutorial)\.md$/;
+  /^(?:cluster|commands|databases|install|mqtt|sdk|sqs|troubleshooting|tutorial)\.md$/;
 
 /** `PAGES=queues,rules/topics` runs only these. */
 const named = process.env.PAGES?.split(',').map((name) => `${name}.md`);

@@ -102,11 +102,15 @@ export function registerLongLog(
     try {
       const run: Run = (what, query) =>
         runWatched(connection, databaseServer.beginWrite, rowsRead[kind], what, query);
-      // Force the worst case: PostgreSQL keeps the plans that it made while the tables were small.
+      // PostgreSQL plans without the values, and with the statistics of the small tables.
       if (scheme !== 'mysql:') {
+        await rig.ask(database, stopAutovacuum);
         await connection.command('set plan_cache_mode = force_generic_plan');
       }
       await tryAll(run, 2, short);
+      if (scheme !== 'mysql:') {
+        await rig.ask(database, 'analyze');
+      }
       for (const sql of [lengthen, addBlocks, addParts]) {
         await rig.ask(database, sql);
       }
@@ -119,6 +123,13 @@ export function registerLongLog(
     }
   });
 }
+
+const largeTables = ['log_segments', 'index_blocks', 'checkpoint_parts'];
+
+/** SQL that keeps PostgreSQL from taking new statistics at a random moment of the test. */
+const stopAutovacuum = largeTables
+  .map((table) => `alter table ${table} set (autovacuum_enabled = off)`)
+  .join('; ');
 
 const numbers =
   'with recursive numbers (i) as (select 1 union all select i + 1 from numbers where i < 1000)';
@@ -186,7 +197,7 @@ function statementsOf(step: Step): readonly Statement[] {
 }
 
 const usesLargeTable = ({ sql }: Statement): boolean =>
-  /"(log_segments|index_blocks|checkpoint_parts)"/.test(sql);
+  largeTables.some((table) => sql.includes(`"${table}"`));
 
 /** Runs a query, and fails if the plan of a statement scans a table that may be large, or sorts. */
 function* explained<Result>(query: Query<Result>): Query<Result> {

@@ -29,8 +29,9 @@ const lockKey = { classid: 0x63686173, objid: 0x717569 };
 /**
  * Settings of every session, whatever defaults the server, the database or the user has.
  * - Bytes come as hex, the only form that `parsers` reads.
- * - No table scans: statistics lag behind a fast-growing log and mislead the planner. Every query
- *   has an index, and a guard has its row's address.
+ * - No table scans or sorts: statistics lag behind a fast-growing log and mislead the planner.
+ *   Every query has an index, and a guard has its row's address. One bad plan remains: if a large
+ *   table was analyzed while nearly empty, an `in` list scans a partition until the next analysis.
  * - No JIT: compiling a statement would take a hundred times as long as running it.
  * - A lock timeout turns a forgotten lock into an error, not an endless wait.
  * - Only a client's silence ends a session: the writer's session holds the lock of the store.
@@ -40,6 +41,7 @@ const sessionSettings = {
   bytea_output: 'hex',
   enable_seqscan: 'off',
   enable_bitmapscan: 'off',
+  enable_sort: 'off',
   enable_tidscan: 'on',
   jit: 'off',
   lock_timeout: `${lockTimeoutSeconds}s`,

@@ -3,6 +3,9 @@
 //
 // The heartbeat may learn of the end before the call that caused it has its response. So such a
 // call is recorded when it begins, and the heartbeat waits for its result.
+//
+// Only the broker knows of an ack from another process. It reports that ack if the leader has not
+// changed since the delivery, and the message is still in the history.
 
 import type { Settled, SettleRefused, SettleRequest } from '../../../proto/http/messages.ts';
 import type { CancelPrefixResult, CancelResult } from '../../../proto/http/unique-jobs.ts';

@@ -1,5 +1,5 @@
 // The everyday path of two ordinary users, in real terminals of 80×24, on a MariaDB that is set up
-// by the README's words. Only the ports differ, because the system chooses them.
+// by the manual's words. Only the ports differ, because the system chooses them.
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import * as assert from 'uvu/assert';
@@ -26,7 +26,7 @@ import { narrow, processesOf } from './with-up-command.ts';
 const test = testUnless(missingPackage('tmux', ...mariadbPackages));
 
 const readme = readFileSync('README.md', 'utf8');
-const setUpSql = /```sql\n(.*?)```/s.exec(readme)![1]!;
+const setUpSql = /```sql\n(.*?)```/s.exec(readFileSync('docs/databases.md', 'utf8'))![1]!;
 const startCommand = /chasqui up --store mysql:\S+/.exec(readme)![0];
 
 /** The settings of a MariaDB that has just been installed, where the rig has others. */

@@ -115,6 +115,6 @@ function dataProblem(server: Server): string | undefined {
     `its store is ${oldStore}, but the list names ${newStore}.`,
     'To keep the data where it is, name that store in the list: as mariadb, sqlite or a file with its URL.',
     `Only if you have moved the data, change CHASQUI_NODE_STORE in the server's ${settingsPath}.`,
-    'If the old store is lost, see docs/backups.md#restore-the-servers-of-the-deployment-guide.',
+    'If the old store is lost, see docs/backups.md#restore-the-servers.',
   ].join(' ');
 }

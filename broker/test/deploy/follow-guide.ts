@@ -11,8 +11,14 @@ export const provision = 'deploy/provision.sh --servers servers.txt';
 /** The limit of a command, which may install three servers. */
 export const installing = { deadlineMs: 3 * slowly.deadlineMs };
 
-export const commandsOf = (heading: string): ShellCommand[] =>
-  readShellBlocks(guideText).filter(({ section }) => section === heading);
+const guideCommands = [guideText, readFileSync('docs/backups.md', 'utf8')].flatMap(readShellBlocks);
+
+/** The commands under a heading of the deployment guide, or of the page about backups. */
+export function commandsOf(heading: string): ShellCommand[] {
+  const commands = guideCommands.filter(({ section }) => section === heading);
+  assert.ok(commands.length > 0, `The guide has no commands under "${heading}".`);
+  return commands;
+}
 
 /** Runs the commands of these sections of the deployment guide. */
 export async function follow(shell: Shell, ...headings: readonly string[]): Promise<void> {

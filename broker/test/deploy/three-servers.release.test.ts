@@ -160,7 +160,7 @@ test('three servers become a cluster as the guide says, and users behind NAT out
         'Adding a machine',
         'Removing a machine',
         'Restart',
-        "Restoring a node's disk",
+        'Going back in time',
       );
     },
     { archive: 'without libraries' },

@@ -57,7 +57,7 @@ function withSteps(
     PGPORT: port,
     PGUSER: username,
   };
-  const sections = readFileSync('docs/databases.md', 'utf8').split(/^#+ /m);
+  const sections = readFileSync('docs/backups.md', 'utf8').split(/^#+ /m);
   const commands = readShellBlocks(
     sections.find((text) => text.startsWith(`Steps for ${section}`))!,
   );

@@ -1,5 +1,6 @@
 import { globSync } from 'node:fs';
 import { afterReadme, commandsOf, runPages } from '../readme/document-commands.ts';
+import type { ShellCommand } from '../readme/read-shell-blocks.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 
 const test = testUnless(missingPackage('bsdutils'));
@@ -16,7 +17,11 @@ const guides = chosen
   .map((file) => `docs/${file}`)
   .filter((page) => commandsOf(page).length > 0);
 
+/** The other sections about backups need a cluster, servers or a database, and have their tests. */
+const needsOnlyNode = ({ section }: ShellCommand) =>
+  !section.startsWith('docs/backups.md') || section.endsWith(': Back up a node');
+
 test('every command and program of the guides in docs/ works, and prints what is shown', () =>
-  runPages(guides, afterReadme));
+  runPages(guides, afterReadme, needsOnlyNode));
 
 test.run();

@@ -30,11 +30,12 @@ export const afterReadme: readonly ShellCommand[] = [
 /**
  * Runs the samples of each page in a terminal, in a copy of the repository. Each page has an empty
  * home, and begins with the commands `before`. JavaScript runs on the Node that started npm, as a
- * reader's would.
+ * reader's would. `isRun` selects among a page's commands.
  */
 export function runPages(
   pages: readonly string[],
   before: readonly ShellCommand[] = [],
+  isRun = (_step: ShellCommand) => true,
 ): Promise<void> {
   return withRepositoryCopy(async (directory) => {
     const tools = dirname(directory);
@@ -56,9 +57,10 @@ export function runPages(
       if (page === 'docs/schedules.md') {
         await waitUntil('no sample schedule is due soon', isFarFromSchedules, slowly);
       }
+      const steps = commandsOf(page).filter(isRun).map(here);
       await withTemporaryDirectory((HOME) =>
         withShell({ directory, env: { ...shared, HOME }, terminal }, (shell) =>
-          runCommands(shell, [...before, ...commandsOf(page).map(here)], undefined, {
+          runCommands(shell, [...before, ...steps], undefined, {
             deadlineMs: patienceMs,
           }),
         ),

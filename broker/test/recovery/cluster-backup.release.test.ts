@@ -11,8 +11,6 @@ import { type Operator, withOperator } from './with-operator.ts';
 
 const test = testUnless(missingPackage(...zookeeperPackages));
 
-const heading = 'Back up and restore';
-
 test('four nodes that were backed up under load are restored elsewhere with every earlier message', () =>
   withOperator(async (operator) => {
     await operator.found(4);
@@ -22,10 +20,9 @@ test('four nodes that were backed up under load are restored elsewhere with ever
     const before = new Map(
       [...operator.confirmed].map(([queue, payloads]) => [queue, [...payloads]]),
     );
-    const steps = (node: string, isRestore: boolean) => (step: string) =>
-      step.includes('restore') === isRestore ? step.replace('n1.db', `${node}.db`) : undefined;
+    const withFileOf = (node: string) => (step: string) => step.replace('n1.db', `${node}.db`);
     for (const node of operator.names) {
-      await operator.follow('cluster', heading, node, steps(node, false));
+      await operator.follow('backups', 'Back up a cluster', node, withFileOf(node));
     }
     stop.abort();
     const settled = await loading;
@@ -36,7 +33,7 @@ test('four nodes that were backed up under load are restored elsewhere with ever
       operator.setZooKeeper(ensemble);
       operator.machines = join(operator.directory, 'elsewhere');
       for (const node of operator.names) {
-        await operator.follow('cluster', heading, node, steps(node, true));
+        await operator.follow('backups', 'Restore a cluster', node, withFileOf(node));
       }
       for (const node of operator.names) {
         await operator.launch(node);
@@ -126,7 +123,7 @@ test('backups are tried beside their running cluster, and then restored twice wi
     await operator.send(1);
 
     await refusedWithSameSecret(operator);
-    await operator.follow('cluster', 'Try a restore', 'n1', (step) =>
+    await operator.follow('backups', 'Try a restore', 'n1', (step) =>
       step
         .replace(/zookeeper:\S+/, operator.ensemble.url('/chasqui-trial'))
         .replace('browse orders', 'browse q0'),
@@ -175,7 +172,7 @@ async function refusedWithSameSecret(operator: Operator): Promise<void> {
   await copy.waits(/was restored.*To restore the whole cluster/);
   assert.match(
     (await recover()).errors,
-    /restored stores of n1 still have its secret.*cluster\.md#try-a-restore/,
+    /restored stores of n1 still have its secret.*backups\.md#try-a-restore/,
   );
   await copy.ended('SIGKILL');
   operator.nodes.delete('copy');

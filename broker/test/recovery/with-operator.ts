@@ -299,6 +299,8 @@ export class Operator {
       const command = one.section.endsWith(`: ${heading}`) ? choose(one.command) : undefined;
       return command === undefined ? [] : [{ ...one, command }];
     });
+    assert.ok(commands.length > 0, `${page}.md has no commands to run under "${heading}".`);
+
     const env = { PATH: `${this.directory}/bin:${process.env.PATH}`, HOME: this.directory };
     const here = (text: string) =>
       text

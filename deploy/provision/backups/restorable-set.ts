@@ -21,7 +21,7 @@ import type { BackupFile } from './verify-backup-file.ts';
 const spreadMsMax = 15 * 60_000;
 
 const byHand =
-  'Name another set. To restore these files although messages may be lost, follow docs/backups.md#back-up-a-cluster by hand.';
+  'Name another set. To restore these files although messages may be lost, follow docs/backups.md#restore-a-cluster by hand.';
 
 /** The verified files of one set, which suffice for a restore. */
 export interface RestorableSet

@@ -66,7 +66,7 @@ export async function runWithServerDown({ laptop }: Year): Promise<void> {
 export async function backUp({ laptop, ledger }: Year): Promise<void> {
   await ledger.sendDuring(() => {
     ledger.recordBackup();
-    return follow(laptop.shell, 'Back up and restore');
+    return follow(laptop.shell, 'Back up the servers');
   }, 'heavy');
 
   assert.ok(await onLaptop(laptop, 'find backups -type f'), 'there is no backup');
@@ -81,6 +81,6 @@ export async function restoreOntoNewServers(year: Year): Promise<void> {
   // The guide logs in at 203.0.113.1.
   await onLaptop(laptop, "sed -i 's/@203.0.113.1/@203.0.113./' servers.txt");
 
-  await followWithAddresses(year, 'Restore', servers);
+  await followWithAddresses(year, 'Restore the servers', servers);
   ledger.recordRestore();
 }

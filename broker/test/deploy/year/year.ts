@@ -1,4 +1,3 @@
-import * as assert from 'uvu/assert';
 import { runCommands } from '../../readme/run-commands.ts';
 import { commandsOf, installing } from '../follow-guide.ts';
 import type { Laptop } from '../with-servers.ts';
@@ -16,10 +15,7 @@ export async function followAround(
   heading: string,
   around: (run: () => Promise<void>) => Promise<void>,
 ): Promise<void> {
-  const commands = commandsOf(heading);
-  assert.ok(commands.length > 0, `The guide has no commands under "${heading}".`);
-
-  for (const command of commands) {
+  for (const command of commandsOf(heading)) {
     const run = () => runCommands(shell, [command], undefined, installing);
     await (command.command.includes('provision.sh') ? around(run) : run());
   }

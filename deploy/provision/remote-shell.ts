@@ -1,4 +1,4 @@
-import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
+import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { addAbortListener } from 'node:events';
 import { createReadStream } from 'node:fs';
 import { Readable } from 'node:stream';
@@ -6,7 +6,7 @@ import { text } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { PreflightError, ProvisionError } from './errors.ts';
 import { deployPath, readText } from './read-local-files.ts';
-import { sshOptionsFor } from './ssh-connection-sharing.ts';
+import { spawnSsh } from './ssh-connection-sharing.ts';
 
 const stepFiles = [
   'server.sh',
@@ -105,8 +105,7 @@ export class RemoteShell {
   /** Starts a command. Its text is visible to the server's users, so it must contain no secret. */
   spawn(command: string): ChildProcessWithoutNullStreams {
     const sudo = this.#login.startsWith('root@') ? '' : 'sudo -n ';
-    const options = sshOptionsFor(this.#login);
-    return spawn('ssh', [...options, this.#login, `${sudo}sh -c ${shellQuote(command)}`]);
+    return spawnSsh(this.#login, `${sudo}sh -c ${shellQuote(command)}`);
   }
 
   /** Waits for a command of `spawn`, and reads its stderr. Rejects with `RemoteCommandError`. */

@@ -3,7 +3,7 @@
 //
 // An option on the command line overrides the user's ssh settings. So each is given only if the
 // user has not set it.
-import { spawnSync } from 'node:child_process';
+import { type ChildProcessWithoutNullStreams, spawn, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
@@ -15,6 +15,7 @@ const idleTime = '30m';
 const optionsByLogin = new Map<string, readonly string[]>();
 /** Login → the socket of the connection that this run has opened. */
 const sockets = new Map<string, string>();
+const runningCalls = new Set<ChildProcessWithoutNullStreams>();
 
 /** The options of ssh and scp for a login such as `USER@ADDRESS`. */
 export function sshOptionsFor(login: string): readonly string[] {
@@ -29,8 +30,20 @@ export function sshOptionsFor(login: string): readonly string[] {
   return optionsByLogin.get(login)!;
 }
 
+/** Starts a command on a server. `closeConnections` ends its ssh. */
+export function spawnSsh(login: string, command: string): ChildProcessWithoutNullStreams {
+  const call = spawn('ssh', [...sshOptionsFor(login), login, command]);
+  runningCalls.add(call);
+  return call.once('close', () => runningCalls.delete(call));
+}
+
 /** Closes the connections that this run has opened. */
 export function closeConnections(): void {
+  // A call that is still starting would log in anew, and run its command after this script's end.
+  for (const call of runningCalls) {
+    call.kill('SIGKILL');
+  }
+
   for (const [login, socket] of sockets) {
     runSsh('-o', `ControlPath=${socket}`, '-O', 'exit', login);
     rmSync(dirname(socket), { recursive: true, force: true });

@@ -13,6 +13,7 @@ import type { Benchmark, BenchResult, Scale } from './harness/benchmark.ts';
 import { reportConditions, reportResult } from './harness/report.ts';
 import { idle } from './idle.bench.ts';
 import { incidents } from './incidents.bench.ts';
+import { lightLoad } from './light-load.bench.ts';
 import { atTheLimits, clusterAtTheLimits } from './limits.bench.ts';
 import { matches } from './matches.bench.ts';
 import { fleet, mqtt } from './mqtt.bench.ts';
@@ -57,6 +58,7 @@ const clusterBenchmarks: readonly Benchmark[] = [
   clusterPeers,
   clusterSteady,
   clusterTopics,
+  lightLoad,
   clusterAtTheLimits,
 ];
 
@@ -145,7 +147,7 @@ function readArguments(): { asked: readonly Benchmark[]; scale: Scale } {
   process.exit(2);
 }
 
-/** Prints a response and how to reach its cluster, and waits until a signal ends the process. */
+/** Prints a result and how to reach its cluster, and waits until a signal ends the process. */
 function keepRunning(result: BenchResult, access: readonly string[]): Promise<void> {
   console.log(reportResult(`${growth.name}: ${growth.asks}`, result));
   console.log(access.join('\n'));

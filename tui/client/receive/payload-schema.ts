@@ -86,11 +86,14 @@ export class PayloadValidator {
 
   /**
    * Checks the messages of one call. The result is a promise while this or an earlier check is
-   * asynchronous. These promises resolve in the order of their calls.
+   * asynchronous. These promises resolve in the order of their calls. A call with nothing to send
+   * waits for no earlier one.
    */
   refusalsOf(messages: readonly OutgoingMessage[]): SchemaRefusals | Promise<SchemaRefusals> {
     const checks = messages.map((message) => this.#refusalOf(message));
-    if (this.#latest === undefined && !checks.some((check) => check instanceof Promise)) {
+    const isChecked = !checks.some((check) => check instanceof Promise);
+    const mustWaitForEarlier = this.#latest !== undefined && checks.includes(undefined);
+    if (isChecked && !mustWaitForEarlier) {
       return checks as SchemaRefusals;
     }
 
@@ -107,11 +110,11 @@ export class PayloadValidator {
   #refusalOf(message: OutgoingMessage): Refusal | undefined | Promise<Refusal | undefined> {
     try {
       const result = this.#schema.validate(asReceived(message));
-      return 'then' in result
+      return 'then' in Object(result)
         ? Promise.resolve(result)
             .then(refusalIn)
             .catch((error: unknown) => ({ error }))
-        : refusalIn(result);
+        : refusalIn(result as Result);
     } catch (error) {
       return { error };
     }

@@ -107,6 +107,41 @@ test('close waits for a single send whose schema check or Blob is not ready', ()
   );
 });
 
+test('a hand-written schema that returns no object lets a send pass', () => {
+  const log = new ScriptedLog();
+  return withClient(
+    (asked) => log.accept(asked),
+    async ({ client }) => {
+      await client.queue('q', { schema: schemaOf(() => true) }).send({ payload: 1 });
+
+      assert.is(log.accepted.length, 1);
+    },
+  );
+});
+
+test('a call with nothing to send does not wait for the schema check of an earlier call', () => {
+  const log = new ScriptedLog();
+  return withClient(
+    (asked) => log.accept(asked),
+    async ({ client }) => {
+      const check = gate();
+      const schema = schemaOf((value) => check.opened.then(() => ({ value })));
+      const queue = client.queue('q', { schema });
+      const earlier = queue.send({ payload: 1 });
+
+      let endedCount = 0;
+      void queue.send([]).then(() => endedCount++);
+      void queue.send({ payload: new Map() }).catch(() => endedCount++);
+      await nextTick();
+      const endedDuringCheck = endedCount;
+
+      check.open();
+      await earlier;
+      assert.is(endedDuringCheck, 2);
+    },
+  );
+});
+
 interface SlowRig extends ClientRig {
   readonly log: ScriptedLog;
   readonly jobs: ScriptedQueue;

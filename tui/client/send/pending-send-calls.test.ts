@@ -277,6 +277,30 @@ for (const [obstacle, start] of Object.entries(obstacles)) {
     }));
 }
 
+test('a list behind a cancel keeps its timeout and its signal in a half-full buffer', () =>
+  withSlowNode(async ({ client, pass }) => {
+    const queue = client.queue('q');
+    const others = new AbortController();
+    const options = { ...longTimeout, signal: others.signal };
+    const othersEnded = Promise.allSettled([
+      queue.send({ payload: 'x'.repeat(1_500) }, options),
+      queue.cancel('a', options),
+    ]);
+
+    const list = [{ payload: 1, dedupId: 'a' }];
+    const aborter = new AbortController();
+    const errors: string[] = [];
+    queue.send(list, { signal: aborter.signal }).catch((error) => errors.push(error.name));
+    queue.send(list, { ...options, timeoutMs: 100 }).catch((error) => errors.push(error.code));
+    aborter.abort();
+    await pass(100);
+    const errorsInTime = [...errors];
+
+    others.abort();
+    await othersEnded;
+    assert.equal(errorsInTime, ['AbortError', 'timed_out']);
+  }));
+
 test('close waits for a plain send as long as its own timeout allows', () =>
   withSlowNode(async ({ client, sends, pass, respond }) => {
     const single = client.queue('q').send({ payload: 1 }, longTimeout);

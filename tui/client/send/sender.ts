@@ -73,6 +73,8 @@ export class Sender {
   readonly #queues = new Map<string, SendRoute>();
   readonly #topics = new Map<string, SendRoute>();
   #unsentBytes = 0;
+  /** The part of `#unsentBytes` that waits behind a cancel. */
+  #heldBytes = 0;
   #isClosed = false;
   readonly #capacityWaiters: (() => void)[] = [];
 
@@ -103,13 +105,14 @@ export class Sender {
   }
 
   /**
-   * Whether a message of a list must wait for space in the send buffer. Behind a cancel, a list
-   * takes only half of the buffer, because that cancel may wait for an earlier send that needs
+   * Whether a message of a list must wait for space in the send buffer. Behind a cancel, lists
+   * take only half of the buffer, because that cancel may wait for an earlier send that needs
    * space.
    */
   mustWaitForCapacity(turn: SendTurn | undefined, open: PendingSendCall | undefined): boolean {
-    const share = turn?.wait?.waiting === undefined ? 1 : 0.5;
-    return this.#unsentBytes >= share * this.#options.unsentBytesMax && !open?.isOverdue;
+    const isBehindCancel = turn?.wait?.waiting !== undefined;
+    const isShareUsed = isBehindCancel && this.#heldBytes >= this.#options.unsentBytesMax / 2;
+    return (isShareUsed || !this.#hasCapacity) && !open?.isOverdue;
   }
 
   /** Resolves when a message has left the send buffer, or the call is overdue. */
@@ -291,6 +294,7 @@ export class Sender {
 
     const bytes = message.fields.length + message.size;
     this.#unsentBytes += bytes + overheadBytes;
+    this.#heldBytes += bytes + overheadBytes;
 
     return new Promise((resolve) => {
       const end = (outcome: Promise<Receipt>) => {
@@ -298,6 +302,7 @@ export class Sender {
         cancelTimeout();
         cancelOverdue?.();
         stopListening?.();
+        this.#heldBytes -= bytes + overheadBytes;
         this.#release({ bytes });
         resolve(outcome);
       };

@@ -306,7 +306,7 @@ export function eventHelp(code: string): string | undefined {
     return 'access.md#find-a-refused-program';
   }
   if (code === 'moved_letters_wait') {
-    return 'queues.md#moved-dead-letters-after-a-restore';
+    return 'dead-letters.md#moved-dead-letters-after-a-restore';
   }
   if (code === 'topic_created') {
     return 'topics.md#automatic-topics';
@@ -323,7 +323,7 @@ export function eventHelp(code: string): string | undefined {
     return 'cluster.md#who-deleted-or-purged';
   }
   if (code === 'postponed' || code === 'postponed_retried') {
-    return 'queues.md#let-the-others-through';
+    return 'postponing-and-holds.md#let-the-others-through';
   }
   const section = Object.keys(helpSections).find((name) =>
     helpSections[name]!.includes(code as EventCode),

@@ -188,10 +188,7 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
     return this.#delivery.takenBack ?? 0;
   }
 
-  /**
-   * Whether a failure of this attempt makes the message a dead letter. Always false with an older
-   * node.
-   */
+  /** Whether a failure of this attempt makes the message a dead letter. */
   get lastAttempt(): boolean {
     return this.#delivery.lastAttempt === true;
   }

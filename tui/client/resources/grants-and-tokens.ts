@@ -94,7 +94,7 @@ export class ServiceTokens extends RestCalls {
 
   /**
    * Lists a user's tokens, oldest first; for admins.
-   * @throws ChasquiError `user_not_found`, `forbidden`, and `route_not_found` from an older node.
+   * @throws ChasquiError `user_not_found`, `forbidden`.
    */
   listOf(username: string, options: CallOptions = {}): Promise<ServiceToken[]> {
     return this.#list(accessPaths.tokensOf(username), options);

@@ -180,7 +180,7 @@ export class Groups<View> extends RestCalls {
 
   /**
    * Counts the messages that `update` would delete with these options. Changes nothing.
-   * @throws ChasquiError `forbidden`, and `route_not_found` from an older node.
+   * @throws ChasquiError `forbidden`.
    */
   previewUpdate(
     name: string,

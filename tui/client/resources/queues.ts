@@ -128,7 +128,7 @@ export class Queues extends Groups<Queue> {
   /**
    * Copies unfinished messages to another queue, as `chasqui queue move` does between their receive
    * and their ack. Returns a receipt or an error for each id. Repeating it stores nothing twice.
-   * @throws ChasquiError `upgrade_needed` below feature level 11, `queue_not_found`, `forbidden`.
+   * @throws ChasquiError `upgrade_needed`, `queue_not_found`, `forbidden`.
    */
   async copyMessages(
     queue: string,

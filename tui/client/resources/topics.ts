@@ -134,7 +134,7 @@ export class Topics extends RestCalls {
 
   /**
    * Counts the messages that `update` would delete with these options. Changes nothing.
-   * @throws ChasquiError `forbidden`, and `route_not_found` from an older node.
+   * @throws ChasquiError `forbidden`.
    */
   previewUpdate(
     name: string,

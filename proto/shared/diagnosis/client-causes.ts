@@ -187,7 +187,7 @@ export const clientRows: readonly ClientCauseRow[] = [
   {
     cause: 'program_logins_fail',
     harm: 'failed',
-    meaning: `The password or a token of a user [was refused](../access.md#refused-programs) ${refusalsMin} times over REST, the SDK's socket or SQS.`,
+    meaning: `The password or a token of a user [was refused](../access.md#find-a-refused-program) ${refusalsMin} times over REST, the SDK's socket or SQS.`,
     find: atLeast(refusalsMin),
     title: 'Programs cannot log in',
     advise: (facts) => ({
@@ -198,7 +198,7 @@ export const clientRows: readonly ClientCauseRow[] = [
   {
     cause: 'permission_refused',
     harm: 'lost',
-    meaning: `A program [was refused](../access.md#refused-programs) ${refusalsMin} times because it may not send or receive.`,
+    meaning: `A program [was refused](../access.md#find-a-refused-program) ${refusalsMin} times because it may not send or receive.`,
     find: atLeast(refusalsMin),
     title: 'Programs lack a permission',
     advise: (facts) => ({ look: accessCheck(facts), ...permissionAdvice(facts) }),
@@ -247,7 +247,14 @@ function startOf(symptoms: readonly ClientSymptom[]): number | undefined {
 }
 
 /** The facts that every row has, for the reference page. */
-export const clientFactsText = `Their facts are the numbers \`clients\` and \`count\`, the start \`since\`, and \`user\` if all clients share it. The other facts describe the first client in \`details\`, as far as they are known: its \`clientUser\`, \`isOwn\` if it is yours, and the missing \`permission\`. \`isGranted\` means that only its token lacks that permission. If you may grant it, \`grantRights\` lists it with the permissions that the grant has now. A device has its \`client\` id, the MQTT \`address\`, and for a refusal the \`reason\`: \`credentials\`, \`permission\`, \`size\`, \`address\`, \`limit\` or \`other\`. A program has its \`protocol\`, and the \`kind\` and \`name\` that it asked for. A node reports at most ${symptomsMax} clients per cause.`;
+export const clientFactsText = [
+  `A node reports at most ${symptomsMax} clients per cause. The facts \`clients\` and \`count\` are totals, \`since\` is the start, and \`user\` is set if all clients share it. The other facts describe the first client in \`details\`, as far as they are known:`,
+  '',
+  '- `clientUser` is its user, and `isOwn` is set if that is you.',
+  "- `permission` is the missing permission. `isGranted` means that the user has it, but the token does not. If you may grant it, `grantRights` lists it together with the grant's present permissions.",
+  '- A device has its `client` id and the MQTT `address`. The `reason` of a refusal is `credentials`, `permission`, `size`, `address`, `limit` or `other`.',
+  '- A program has its `protocol`, and the `kind` and `name` that it asked for.',
+].join('\n');
 
 /** The facts of a finding, for the user `reader`. */
 export function clientFacts(finding: ClientFinding, reader: string): Reason['facts'] {

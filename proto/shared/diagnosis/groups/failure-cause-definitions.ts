@@ -297,7 +297,7 @@ export const failureRows = [
   defineQueueCause({
     cause: 'lease_too_short',
     meaning:
-      'Leases expire before their acks or SQS deletes arrive. `runMs` is the slowest of these jobs. A minute after the last late ack and the last retry, this is no failure and is listed last.',
+      'Leases expire before their acks or SQS deletes arrive. `runMs` is the slowest of these jobs. The cause is fine after a minute without a late ack or a retry.',
     find(health) {
       const facts = lateAcksOf(health);
       const extraFacts = { queueLeaseMs: health.options.leaseMs, ageMs: lateAcksEndedMs(health) };
@@ -338,7 +338,7 @@ export const failureRows = [
   defineQueueCause({
     cause: 'failing',
     meaning:
-      '10 % of the [recent attempts](../why.md#samples-and-counts) failed, or more than `--allow-failures`. Also, a failed message waits, or one was returned for a retry within a minute. `error` is the most common of 20 messages.',
+      'At least 10 % of the [recent attempts](../why.md#samples-and-counts) failed, or more than `--allow-failures`. The cause lasts while a failed message waits, and for a minute after the last retry was scheduled. `error` is the most common error of 20 messages.',
     find(health) {
       if (!hasFailures(health)) {
         return undefined;
@@ -373,7 +373,7 @@ export const failureRows = [
   defineQueueCause({
     cause: 'dead_letters',
     meaning:
-      'The queue has dead letters, or `moved` of them have left for `deadTo`. `error` is the most common of 100, and `errorPercent` its share if there are others. An hour after the newest, this is no failure and is listed last.',
+      'The queue has dead letters, or has moved some to the queue `deadTo`. `error` is the most common error of 100 dead letters, and `errorPercent` is its share if there are others. The cause is fine once the newest is an hour old.',
     since: 'the newest dead letter',
     find(health) {
       const { counts, symptoms, now } = health;

@@ -29,7 +29,8 @@ export const allowedLosses = allowedFailures((health) =>
 
 export const expiringRow = defineQueueCause({
   cause: 'expiring',
-  meaning: 'The oldest ready message has waited 80 % of the time until the next expiry.',
+  meaning:
+    'A ready message expires soon: with a TTL of ten minutes, the oldest has waited for eight.',
   since: 'the oldest ready message',
   find(health) {
     const { options, symptoms, now } = health;
@@ -70,7 +71,7 @@ const isMostlyDropped = ({ expired = 0, dropped = 0 }): boolean => dropped > exp
 export const lostMessagesRow = defineQueueCause({
   cause: 'messages_lost',
   meaning:
-    'Messages or dead letters expired, or a size limit dropped them, within the last hour. The counts begin after an hour without such a loss, or with a new leader. It warns (`ongoing` is 1) for a minute after a waiting message was lost, unless `full` or `expiring` says so.',
+    'Messages or dead letters expired, or a size limit dropped them, within the last hour. The counts reset after an hour without a loss, and with a new leader. For a minute after a waiting message was lost, the cause warns and `ongoing` is 1, unless `full` or `expiring` is reported.',
   since: 'the latest loss',
   find(health) {
     const { lost = [], full } = health.symptoms;

@@ -8,7 +8,7 @@ import { allowedWait } from './finding-tolerances.ts';
 export const onHoldRow = defineQueueCause({
   cause: 'on_hold',
   meaning:
-    'A worker has [put delivery on hold](../postponing-and-holds.md#holds). `held` counts the messages on hold. If only keys are held, `keys` counts them, and the other facts describe the hold that ends last. `ended` is 1 while only the delays of its nacks last.',
+    'A worker has [put delivery on hold](../postponing-and-holds.md#holds). `held` counts the messages on hold. If only keys are held, `keys` counts them, and the other facts describe the hold that ends last. `ended` is 1 if the hold is over, but its nacked messages are not due yet.',
   since: 'the first of the holds in a row',
   find({ symptoms, counts: { ready }, paused }) {
     if (!symptoms.hold || paused) {

@@ -97,7 +97,7 @@ export const warningRows = [
   defineQueueCause({
     cause: 'dead_letters_wait',
     meaning:
-      'The queue has no consumers, and its oldest message came by `deadTo`. This is listed last while the source queue reports it.',
+      'The queue has no consumers, and its oldest message is a dead letter of another queue. The cause is listed last while that queue reports the dead letters.',
     since: 'the oldest message',
     find(health) {
       const { oldestAt, symptoms } = health;
@@ -128,7 +128,7 @@ export const warningRows = [
   defineQueueCause({
     cause: 'no_consumers',
     meaning:
-      'Messages are ready or [runnable](../postponing-and-holds.md#postponing), but no consumer waits, has a lease, or has acked within 5 s. Leases do not count if no worker has [polled or settled for long](../why.md#lateness).',
+      'Messages are ready or [runnable](../postponing-and-holds.md#postponing), but no consumer waits, has a lease, or has acked within 5 s. Leases do not count after all workers have been silent for 30 s, or for twice the longest recent job if that is longer.',
     since: 'the oldest message',
     find(health) {
       const { counts, oldestAt, symptoms, now } = health;
@@ -204,7 +204,7 @@ export const warningRows = [
   defineQueueCause({
     cause: 'held_too_long',
     meaning:
-      'A consumer has kept a message for twice the lease time and twice the longest recent run time, and an SQS worker also for twice its visibility timeout. `user` is set if its name is unknown. `freeSlots` is 0 if no consumer polls, and acks have stopped.',
+      'A consumer has kept a message for twice the longest of these times: the lease, an SQS visibility timeout, and a recent job. `user` is set if the name of the worker is unknown. `freeSlots` is 0 if no consumer polls, and acks have stopped.',
     since: 'the delivery',
     find(health) {
       const { symptoms, options, now } = health;
@@ -262,7 +262,7 @@ export const warningRows = [
   defineQueueCause({
     cause: 'key_at_limit',
     meaning:
-      '`--max-leased-per-key` is [the limit](../why.md#the-limit). `key` has the most messages beyond it.',
+      '`--max-leased-per-key` keeps messages back. `key` is the key with the most such messages.',
     find(health) {
       const { fullKey, keys, changes } = health.symptoms;
       if (!fullKey || deliveryLimitOf(health) !== 'maxLeasedPerKey') {
@@ -299,7 +299,7 @@ export const warningRows = [
   }),
   defineQueueCause({
     cause: 'rate_limited',
-    meaning: '`--rate` is [the limit](../why.md#the-limit), and messages are ready.',
+    meaning: '`--rate` keeps ready messages back.',
     find(health) {
       const { symptoms, counts, options, featureLevel } = health;
       const { ready } = counts;

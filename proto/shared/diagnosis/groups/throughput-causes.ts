@@ -86,7 +86,7 @@ function isFallingBehind(health: GroupHealth): boolean {
 export const fallingBehindRow = defineQueueCause({
   cause: 'falling_behind',
   meaning:
-    'The queue [is late](../why.md#find-out-why-jobs-are-late), and has the fact `lateAfterMs`. Or it is an early warning: messages arrive faster than they are acked, and the consumers need over 5 s for the ready ones. `limit` is `workers`, `maxLeased` or `keyOrder`. `consumers` is 0 if there are none, and absent otherwise. `oldestJobMs` is set if a job has run far longer than recent ones.',
+    'With the fact `lateAfterMs`, the queue [is late](../why.md#find-out-why-jobs-are-late). Without it, this is an early warning: messages arrive faster than they are acked, and the consumers need over 5 s for the ready ones. `limit` is `workers`, `maxLeased` or `keyOrder`. `consumers` is set only if it is 0. `oldestJobMs` is set if a job has run far longer than recent ones.',
   since: 'the oldest ready message',
   find(health) {
     const { rates, symptoms, options, featureLevel } = health;
@@ -167,7 +167,7 @@ export const fallingBehindRow = defineQueueCause({
 export const waitsForNodeRow = defineQueueCause({
   cause: 'sick_node',
   meaning:
-    'Sends and acks wait for an [unhealthy node](../why.md#unhealthy-nodes). `problem` is the `kind` of its cause. Its possible side effects are omitted, and `ready` is set if the queue falls behind.',
+    'Sends and acks wait for an [unhealthy node](../why.md#unhealthy-nodes). `problem` is the `kind` of the cause in the broker. `ready` is set if the queue falls behind.',
   find(health) {
     const { sickness } = health.symptoms;
     if (sickness === undefined) {
@@ -202,7 +202,7 @@ export const waitsForNodeRow = defineQueueCause({
 export const keepingUpRow = defineQueueCause({
   cause: 'keeping_up',
   meaning:
-    'No other cause applies. A queue with a backlog has its `limit`. `leasesGrow` is 1 if the leases have grown over the last minute, and one `consumer` holds most of them.',
+    'No other cause applies. `limit` is set if the queue has a backlog. `leasesGrow` is 1 if the leases have grown over the last minute, and one `consumer` holds most of them.',
   find(health) {
     const { ready, leased = 0 } = health.counts;
     const limited = hasBacklog(health) ? limitFacts(health) : undefined;

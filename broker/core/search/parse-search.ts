@@ -31,7 +31,7 @@ import { wordMatcher } from './word-matcher.ts';
 
 /**
  * Compiles a search. A message must match every term, and `!` negates a term.
- * `docs/search.md#search-for-messages` lists the terms. A node runs the steps of each matcher
+ * `docs/search.md#write-a-search` lists the terms. A node runs the steps of each matcher
  * with a `Pace`.
  *
  * @throws BrokerError `invalid_search`, with the position

@@ -1,26 +1,33 @@
-// Keeps the guides short and about today's product. Exact rules belong on the reference pages.
-import { readFileSync } from 'node:fs';
+// Keeps the pages for users short, and about today's product.
+import { globSync, readFileSync } from 'node:fs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 
-const guides =
-  'access browser databases definitions install mqtt plugins production programs queues quotas results schedules screen secrets sqs topics webhooks why workers';
-const pages = guides
-  .split(' ')
-  .map((name) => ({ name, text: readFileSync(`docs/${name}.md`, 'utf8') }));
+const generated = ['codes.md', 'commands.md', 'keys.md', 'sdk.md'];
+const aboutReleases = ['older-upgrades.md', 'upgrading.md'];
+/** The pages in which a user looks up one entry. Nobody reads them from top to bottom. */
+const forLookUp = ['limits.md', 'older-upgrades.md', 'troubleshooting.md'];
+
+const handWritten = globSync('*.md', { cwd: 'docs', exclude: generated });
+const read = (page: string): string => readFileSync(`docs/${page}`, 'utf8');
+
+/** Counts the words of a page, without link targets and the bars of tables. */
+function countWords(page: string): number {
+  const text = read(page).replace(/\]\(.*?\)/g, '');
+  return text.split(/\s+/).filter((word) => /\w/.test(word)).length;
+}
 
 test('a guide has fewer than 2,500 words', () => {
-  const tooLong = pages.filter(({ text }) => text.split(/\s+/).length >= 2_500);
-  assert.equal(
-    tooLong.map(({ name }) => name),
-    [],
-  );
+  const guides = handWritten.filter((page) => !forLookUp.includes(page));
+  const tooLong = guides.filter((page) => countWords(page) >= 2_500);
+  assert.equal(tooLong, []);
 });
 
-test('a guide names no feature level and no release', () => {
+test('only the pages about upgrades name a release or a feature level', () => {
   const dated = /feature level(?:\]\(\S+\))? \d|(?<![\d.])0\.\d\.\d(?!\.?\d)/gi;
-  const found = pages.flatMap(({ name, text }) =>
-    (text.match(dated) ?? []).map((words) => `${name}: ${words}`),
+  const pages = handWritten.filter((page) => !aboutReleases.includes(page));
+  const found = pages.flatMap((page) =>
+    (read(page).match(dated) ?? []).map((words) => `${page}: ${words}`),
   );
   assert.equal(found, []);
 });

@@ -89,12 +89,12 @@ test('no two headings of a page have the same anchor', () => {
   );
 });
 
+const program = sources.filter(
+  (file) => /\.(tsx?|cjs)$/.test(file) && !/\btest\b|^docs\/tools\/reference\//.test(file),
+);
+const withoutComments = (file: string): string => read(file).replace(/^\s*(\/\/|\/\*|\*).*/gm, '');
+
 test("the program's messages link to a section, not to a whole page", () => {
-  const program = sources.filter(
-    (file) => /\.(tsx?|cjs)$/.test(file) && !/\btest\b|^docs\/tools\/reference\//.test(file),
-  );
-  const withoutComments = (file: string): string =>
-    read(file).replace(/^\s*(\/\/|\/\*|\*).*/gm, '');
   assertNone(program, (file) =>
     mentionsIn(withoutComments(file)).filter((link) => !link.includes('#')),
   );
@@ -106,6 +106,19 @@ const releasedLinks: string[] = JSON.parse(read('broker/test/compat/released-lin
 test('every page and section that a released program names keeps its location', () => {
   const moved = releasedLinks.filter((link) => !exists(link));
   assert.equal(moved, []);
+});
+
+test('every section that the program or an alert names is listed with the released links', () => {
+  const isListed = (link: string): boolean => releasedLinks.includes(link);
+  assertNone([...program, 'deploy/alerts.yaml'], (file) =>
+    mentionsIn(withoutComments(file)).filter((link) => !isListed(link)),
+  );
+
+  const eventLinks = Object.keys(eventTable).map((code) => `docs/${eventHelp(code)}`);
+  assert.equal(
+    eventLinks.filter((link) => !isListed(link)),
+    [],
+  );
 });
 
 test('every event links to a section of the manual', () => {

@@ -231,7 +231,7 @@ export const failureRows = [
   }),
   defineQueueCause({
     cause: 'webhook_stopped',
-    meaning: 'The webhook has [lost its permissions](../webhooks.md#permissions).',
+    meaning: 'The webhook has [lost its permissions](../webhooks.md#keep-a-webhook-running).',
     find: ({ symptoms: { webhookStopped } }) => webhookStopped && { facts: webhookStopped },
     facts: { owner: 'public', setBy: 'public', endedToken: 'public' },
     sentence: (facts) => `Webhook stopped: ${webhookStopText(facts)}`,

@@ -14,6 +14,7 @@ interface Permissions {
 }
 
 const knexTables = [migrationsTable, `${migrationsTable}_lock`];
+const insufficientPrivilege = '42501';
 
 const selectPermissions = `select relname::text as "table", relowner::regrole::text as "owner",
     array_remove(array_agg(distinct grantee_name), null) as "grantees",
@@ -105,18 +106,37 @@ async function restorePermissions(
 ): Promise<void> {
   const usualOwner = old[0]?.owner ?? (await database.raw(selectDatabaseOwner)).rows[0]?.owner;
 
-  const statements: string[] = [];
   for (const { table, owner, grantees } of await readPermissions(database, tables)) {
     const before = old.find((permissions) => permissions.table === table);
     // The user's default privileges may have added grants.
     const surplus = before === undefined ? [] : grantees.filter((grantee) => grantee !== owner);
-    statements.push(
-      ...surplus.map((grantee) => `revoke all on "${table}" from ${grantee}`),
-      `alter table "${table}" owner to ${before?.owner ?? usualOwner ?? owner}`,
-      ...(before?.grants ?? []),
-    );
-  }
+    const revokes = surplus.map((grantee) => `revoke all on "${table}" from ${grantee}`);
 
-  // Knex would take a question mark in a role's name for a parameter.
-  await database.raw(statements.join(';').replaceAll('?', '\\?'));
+    await runAll(database, revokes);
+    await handOver(database, table, before?.owner ?? usualOwner ?? owner);
+    await runAll(database, before?.grants ?? []);
+  }
+}
+
+/**
+ * Makes a role the owner of a table, or else grants it all privileges. The owner of a database may
+ * drop its tables, but gives a table only to a role of which it is a member.
+ */
+async function handOver(database: Knex, table: string, role: string): Promise<void> {
+  const changeOwner = `alter table "${table}" owner to ${role}`;
+  try {
+    await database.transaction((savepoint) => runAll(savepoint, [changeOwner]));
+  } catch (error) {
+    if ((error as { code?: string }).code !== insufficientPrivilege) {
+      throw error;
+    }
+    await runAll(database, [`grant all on "${table}" to ${role}`]);
+  }
+}
+
+async function runAll(database: Knex, statements: readonly string[]): Promise<void> {
+  if (statements.length > 0) {
+    // Knex would take a question mark in a role's name for a parameter.
+    await database.raw(statements.join(';').replaceAll('?', '\\?'));
+  }
 }

@@ -125,6 +125,24 @@ test("PostgreSQL: an administrator's restore keeps owners and grants, also acros
     await succeed('restore', file, '--store', nodeUrl, '--data', data);
   }));
 
+test("PostgreSQL: a restorer outside the old owner's role grants that owner the new tables", async () =>
+  withBackup(await servers.PostgreSQL.get(), async (backedUp) => {
+    const { server, database, file, data } = backedUp;
+    const node = await createUser(backedUp, rowPrivileges);
+    const restorer = await createUser(backedUp, 'all');
+    const tables = await server.ask(
+      database,
+      "select * from pg_tables where schemaname = 'public'",
+    );
+    for (const { tablename } of tables as { tablename: string }[]) {
+      await server.ask(database, `alter table ${tablename} owner to ${node.name}`);
+    }
+    await server.ask(database, `alter database ${database} owner to ${restorer.name}`);
+
+    await succeed('restore', file, '--store', restorer.url, '--data', data);
+    assert.not(await hasLaterQueue(node.url));
+  }));
+
 test('PostgreSQL: a view of a table stops a restore before it changes anything', async () =>
   withBackup(await servers.PostgreSQL.get(), async (backedUp) => {
     await backedUp.server.ask(backedUp.database, 'create view starts as select * from boots');

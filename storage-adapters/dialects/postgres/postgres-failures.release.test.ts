@@ -79,6 +79,23 @@ test('a user who may not create tables gets advice, and no SQL', async () => {
   );
 });
 
+for (const catalog of ['pg_roles', 'pg_db_role_setting', 'pg_namespace']) {
+  test(`a store opens on a server that hides ${catalog}`, async () => {
+    const { rig, database, url } = await emptyDatabase(server);
+    const tenant = `tenant_${database}`;
+    const tenantUrl = url.replace('chasqui', tenant);
+    await rig.ask(database, `create user ${tenant} password 'of a test'`);
+    await rig.ask(database, `grant create on schema public to ${tenant}`);
+    await withStore(tenantUrl, async () => {});
+    await rig.ask(database, `revoke select on ${catalog} from public`);
+
+    await withStore(tenantUrl, async (adapter) => {
+      await adapter.append([sampleBatch({ partition: 1, from: 0 })]);
+      assert.is((await adapter.read(1, 0, 9, unlimited)).length, 1);
+    });
+  });
+}
+
 const newSchemas = {
   "the user's own schema": () => 'create schema authorization chasqui',
   'another search path': (database: string) =>

@@ -14,7 +14,7 @@ import {
   sessionTimeoutSeconds,
 } from '../server/database-server.ts';
 import type { ServerFiles } from '../server/locate-server-disk.ts';
-import { toServerError } from '../server/server-errors.ts';
+import { isDenied, toServerError } from '../server/server-errors.ts';
 import { requireChannelBinding } from './channel-binding.ts';
 import { PostgresConnection, postgresSocketOf, typeParsers } from './postgres-connection.ts';
 
@@ -67,6 +67,9 @@ const setIfKnown = ([name, value]: [string, unknown]): string =>
 const raiseSynchronousCommit = `select set_config('synchronous_commit',
   case current_setting('synchronous_commit') when 'remote_apply' then 'remote_apply' else 'on' end, false)`;
 
+/** SQL for the read-only setting with which this session began, or the server's newer one. */
+const readOnlyDefault = `(select reset_val from pg_settings where name = 'default_transaction_read_only')`;
+
 /**
  * SQL for whether a new session would be read-only. The session's own setting cannot tell, because
  * `takeLock` turns it on, and `alter database` and `alter role` reach only new sessions.
@@ -77,7 +80,7 @@ const isReadOnly = `coalesce(
       and setdatabase in (0, (select oid from pg_database where datname = current_database()))
       and setrole in (0, (select oid from pg_roles where rolname = session_user))
     order by setrole desc, setdatabase desc limit 1),
-  (select reset_val from pg_settings where name = 'default_transaction_read_only'))::boolean`;
+  ${readOnlyDefault})::boolean`;
 
 const readOnlyText = 'is read-only (default_transaction_read_only is on)';
 
@@ -86,16 +89,22 @@ const literalOf = (text: string): string =>
   `convert_from(decode('${Buffer.from(text).toString('hex')}', 'hex'), 'utf8')`;
 
 /**
+ * SQL for whether the schema `name` has a store, or may no longer be examined. It reads no catalog
+ * table, because some shared servers hide those.
+ */
+const mayHaveStore = `case when has_schema_privilege(name, 'usage')
+  then has_table_privilege(to_regclass(format('%I.log_segments', name)), 'select') is true
+  else true end`;
+
+/**
  * SQL that selects the `name` of the store's schema. It checks `lastUsed`, and then the search
  * path. It takes the first schema that has a store, or else the first that exists.
  */
 const selectSchema = (lastUsed: string): string =>
-  `select nspname::text as name
+  `select name::text as name
     from unnest(${literalOf(lastUsed)}::name || current_schemas(false)) with ordinality as path (name, rank)
-    join pg_namespace on nspname = path.name
-    left join pg_class on relnamespace = pg_namespace.oid and relname = 'log_segments'
-      and has_table_privilege(pg_class.oid, 'select')
-    order by pg_class.oid is null, rank limit 1`;
+    where to_regnamespace(quote_ident(nullif(name, ''))) is not null
+    order by ${mayHaveStore} desc, rank limit 1`;
 
 /** SQL that puts the store's schema first in the search path, unless it is there already. */
 const putSchemaFirst = (lastUsed: string): string =>
@@ -154,6 +163,8 @@ export class PostgresServer extends DatabaseServer {
     `CREATE DATABASE ${quoted(this.address.database)} OWNER ${quoted(this.address.user)}`;
   /** The schema in which this process has last seen tables. Empty before that. */
   #schema = '';
+  /** False once the server has denied the catalogs of roles, as some shared servers do. */
+  #mayReadRoles = true;
 
   protected get setUpSession(): string[] {
     return [
@@ -232,10 +243,28 @@ export class PostgresServer extends DatabaseServer {
   }
 
   async requireWritable(connection: ServerConnection): Promise<void> {
-    const [row] = await connection.run(`select ${isReadOnly}::int as "isReadOnly"`, []);
-    if (row!.isReadOnly === 1) {
+    if (await this.#isReadOnly(connection)) {
       throw this.takesNoWrites(readOnlyText);
     }
+  }
+
+  async #isReadOnly(connection: ServerConnection): Promise<boolean> {
+    const ask = async (condition: string) => {
+      const [row] = await connection.run(`select ${condition}::int as "isReadOnly"`, []);
+      return row!.isReadOnly === 1;
+    };
+
+    if (this.#mayReadRoles) {
+      try {
+        return await ask(isReadOnly);
+      } catch (error) {
+        if (!isDenied(error)) {
+          throw error;
+        }
+        this.#mayReadRoles = false;
+      }
+    }
+    return ask(`${readOnlyDefault}::boolean`);
   }
 
   async readTables(connection: ServerConnection): Promise<string[]> {

@@ -21,6 +21,11 @@ interface Lifetime {
    * new client id for each run.
    */
   readonly startsFromUser?: boolean;
+  /**
+   * Whether a symptom lasts for `maxMs` while all events of its user lie within `minMs`. Such a
+   * burst shows no interval, and a check that runs once per minute must still see it.
+   */
+  readonly keepsBursts?: boolean;
 }
 
 type Clock = { readonly steadyNow: number; readonly now: number };
@@ -45,8 +50,8 @@ export class SymptomTracker {
   readonly #clock: Clock;
   readonly #lifetime: Lifetime;
   readonly #byUser = new Map<string, Map<string, Entry>>();
-  /** The time of each user's latest event. */
-  readonly #latestAt = new Map<string, number>();
+  /** The times of each user's first and latest event. */
+  readonly #spans = new Map<string, { readonly firstAt: number; readonly latestAt: number }>();
   #size = 0;
 
   constructor(cause: ClientCause, clock: Clock, lifetime: Lifetime) {
@@ -81,7 +86,8 @@ export class SymptomTracker {
     const kept = entries.get(client);
     const earlier = kept && kept.count >= restartsFrom && kept.endsAt <= at ? undefined : kept;
 
-    const previousAt = earlier?.at ?? (startsFromUser ? this.#latestAt.get(user) : undefined);
+    const span = this.#spans.get(user);
+    const previousAt = earlier?.at ?? (startsFromUser ? span?.latestAt : undefined);
     const intervalMs = at - (previousAt ?? at);
     const lastsMs = Math.min(Math.max(intervalMs * intervalsLasted, minMs), maxMs);
     // A device that wakes up rarely may try several times in a row.
@@ -91,7 +97,7 @@ export class SymptomTracker {
     const count = (earlier?.count ?? 0) + 1;
     const since = earlier?.since ?? this.#clock.now;
     entries.set(client, { count, since, at, endsAt, problem, isCured, facts: keptFacts(facts) });
-    this.#latestAt.set(user, at);
+    this.#spans.set(user, { firstAt: span?.firstAt ?? at, latestAt: at });
     this.#byUser.set(user, entries);
   }
 
@@ -102,7 +108,7 @@ export class SymptomTracker {
   /** The symptom of a client, unless it has ended. */
   get(user: string, client: string, now = this.#clock.steadyNow): ClientSymptom | undefined {
     const entry = this.#byUser.get(user)?.get(client);
-    if (entry === undefined || entry.endsAt <= now || entry.isCured?.()) {
+    if (entry === undefined || this.#endOf(user, entry) <= now || entry.isCured?.()) {
       return undefined;
     }
 
@@ -137,7 +143,7 @@ export class SymptomTracker {
     }
     if (entries?.size === 0) {
       this.#byUser.delete(user);
-      this.#latestAt.delete(user);
+      this.#spans.delete(user);
     }
   }
 
@@ -154,6 +160,13 @@ export class SymptomTracker {
         }
       }
     }
+  }
+
+  #endOf(user: string, { at, endsAt }: Entry): number {
+    const { minMs, maxMs, keepsBursts } = this.#lifetime;
+    const { firstAt, latestAt } = this.#spans.get(user)!;
+    const isBurst = latestAt - firstAt < minMs;
+    return keepsBursts && isBurst ? at + maxMs : endsAt;
   }
 }
 

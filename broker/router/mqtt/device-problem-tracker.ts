@@ -9,7 +9,7 @@ import { type Device, DeviceLoginHistory } from './device-login-history.ts';
 
 const lifetimes = {
   logins: { minMs: 60_000, maxMs: 3_600_000 },
-  drops: { minMs: 30_000, maxMs: 300_000, startsFromUser: true },
+  drops: { minMs: 30_000, maxMs: 300_000, startsFromUser: true, keepsBursts: true },
   takeovers: { minMs: 15_000, maxMs: 60_000 },
   keepAlives: { minMs: 60_000, maxMs: 600_000, restartsFrom: missedKeepAlivesMin },
 };

@@ -217,8 +217,10 @@ scenario('drops are a cause until the next one is overdue, also with new ids', a
   };
   await drop('busy');
   const [first] = await causesOf(node);
-  await pass(node, 5_000);
-  await drop('busy');
+  for (const _ of numbers(3)) {
+    await pass(node, 10_000);
+    await drop('busy');
+  }
   assert.is((await causesOf(node))[0]!.facts.since, first!.facts.since);
   await pass(node, 30_000);
   assert.equal(await troubleOf(node), []);
@@ -231,6 +233,20 @@ scenario('drops are a cause until the next one is overdue, also with new ids', a
   await drop('new-id-2');
   await drop('new-id-2');
   await pass(node, 180_000);
+  assert.equal(await troubleOf(node), []);
+});
+
+scenario('a short burst of drops stays a cause for five minutes', async (node) => {
+  await node.call('POST', '/topics', { name: 'vault', private: true });
+  const device = await node.connect({ clientId: 'sensor', protocolVersion: 4 });
+  await device.publish('vault/door', 'open');
+  await device.publish('vault/window', 'open');
+  await device.disconnect();
+
+  await pass(node, 200_000);
+  assert.equal(await troubleOf(node), ['dropped_publishes 1']);
+
+  await pass(node, 100_000);
   assert.equal(await troubleOf(node), []);
 });
 

@@ -5,6 +5,7 @@ CREATE TABLE outbox (
   queue text NOT NULL,
   payload json NOT NULL,
   key text,
+  -- To keep a request's trace, store the headers from OpenTelemetry's propagation.inject.
   headers json,
   -- The reason why the row is set aside. To send the row again, set it to NULL.
   refused text

@@ -28,6 +28,7 @@ export async function packDebian(
   const fields: Record<string, string> = {
     VERSION: manifest.version.replace('-', '~'),
     ARCHITECTURE: arch === 'x64' ? 'amd64' : arch,
+    // Debian's own tools read the maintainer from the same two variables.
     MAINTAINER: `${process.env.DEBFULLNAME ?? 'The Chasqui authors'} <${process.env.DEBEMAIL ?? 'chasqui@localhost'}>`,
     DATE: new Date().toUTCString().replace('GMT', '+0000'),
     SIZE: execFileSync('du', ['-sk', root], { encoding: 'utf8' }).split('\t')[0]!,

@@ -33,7 +33,7 @@ function findLibrary(name: string, arch: string): { file: string; source: string
 /**
  * Copies GCC's runtime libraries from this machine into `directory`, with their licence. Each
  * library gets a directory of its own, so that the launcher can add only the missing ones to the
- * search path.
+ * search path. libgcc and libstdc++ need a glibc that is at least as new as this machine's.
  */
 export function copyGccLibraries(directory: string, platform: string): void {
   mkdirSync(directory);

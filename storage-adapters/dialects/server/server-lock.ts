@@ -50,6 +50,9 @@ export class ServerLock {
   /**
    * Waits, as a standby, until the lock is free. It neither takes the lock nor ends a session.
    * `check` rejects for a database that the node could not use.
+   *
+   * If the holder crashes in a commit that waits for a database replica, its lock stays until that
+   * replica responds.
    */
   async waitUntilFree(
     check: (connection: ServerConnection) => Promise<void>,

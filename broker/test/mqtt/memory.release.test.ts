@@ -151,12 +151,18 @@ const keyedTopics = numbers(500).map((n) => `keyed${n}`);
  */
 async function sendKeys(ana: User, name: string, rounds: number): Promise<void> {
   const messages = keyedTopics.map((topic) => ({ topic, payload: 0 }));
-  const send = (key: string) =>
-    ana.call('POST', '/messages', { messages }, { 'idempotency-key': key.padEnd(128, 'k') });
+  const tryOnce = async (key: string) => {
+    const headers = { 'idempotency-key': key.padEnd(128, 'k') };
+    const response = await ana.call('POST', '/messages', { messages }, headers);
+    return !response.includes('The node is overloaded') && response;
+  };
+  // On a busy machine, the node refuses some sends for lack of CPU time.
+  const send = (key: string) => waitUntil('the node takes a send', () => tryOnce(key), slowly);
+
   for (const round of numbers(rounds)) {
     const responses = await Promise.all(numbers(8).map((n) => send(`${name}-${round}-${n}`)));
     for (const response of responses) {
-      assert.match(response.slice(0, 300), /^20[01]/);
+      assert.match(response, /^20[01]/, response.slice(0, 300));
     }
   }
 }

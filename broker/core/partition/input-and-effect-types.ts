@@ -337,7 +337,10 @@ interface Notices {
   publishAll: {
     requests: readonly (Requests['publish'] & { readonly type: 'publish'; readonly id: number })[];
   };
-  /** Ends the leases of a holder who lost the permission to settle them. No attempt is counted. */
+  /**
+   * Ends the leases of a holder who lost the permission to settle them. No attempt is counted. A
+   * token's lease from before a restart or leader change expires instead.
+   */
   endLeases: LeaseHolder & { hasOtherToken?: boolean };
   /** Gives up these planned leader changes. Deliveries continue unless another one is open. */
   cancelHandOver: { changes: readonly PlannedLeaderChange[] };

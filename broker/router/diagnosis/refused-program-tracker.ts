@@ -78,7 +78,10 @@ export class RefusedProgramTracker {
     return [this.#logins, this.#permissions];
   }
 
-  /** Records a refused password or token. It ignores an unknown user. */
+  /**
+   * Records a refused password or token. It ignores an unknown user. After a restart, the user of a
+   * revoked short token or SQS key may be unknown too.
+   */
   noteLoginRefused(claimant: RefusedUser, origin: CallOrigin, wanted?: CallTarget): void {
     const account = this.#catalog.state.users.find(claimant.user);
     if (account === undefined) {

@@ -28,7 +28,8 @@
 // deleted private topic. The member that meets it drops it (`dropIfAbandoned`).
 //
 // A user may also create a subscription with the group's name and filter. Members who may receive
-// from it use that one, and only its permissions count (`joinedSubscription`).
+// from it use that one, and only its permissions count (`joinedSubscription`). If it is deleted,
+// they join an ordinary group, which can create the topic again as an automatic topic.
 import { limits } from '../../../proto/limits.ts';
 import { mixedSharesFeatureLevel, sharesFeatureLevel } from '../../../proto/log/feature-level.ts';
 import {

@@ -54,7 +54,10 @@ export async function previewDeletion(
   return { ...summary, named };
 }
 
-/** Deletes a topic with its subscriptions. Deletes nothing if one of them has to stay. */
+/**
+ * Deletes a topic with its subscriptions. Deletes nothing if one of them has to stay. If the node
+ * fails midway, a second call deletes the rest.
+ */
 export function deleteTopic(
   catalog: CatalogService,
   actor: Actor,

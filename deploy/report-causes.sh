@@ -2,6 +2,7 @@
 # Reports each new cause of `chasqui why` once, and again when it reaches a further queue. Also reports a broker that
 # does not respond. Run it every minute, as docs/production.md#without-prometheus shows.
 # Usage: report-causes.sh [COMMAND ...]. The command gets each report on stdin. Without one, reports go to stdout.
+# If the command fails, the next run repeats the report.
 set -eu
 [ $# -gt 0 ] || set -- cat
 # This directory has one file for each reported cause and queue. To watch several brokers, give each its own XDG_STATE_HOME.

@@ -10,7 +10,11 @@ import { missingFileText } from './backup-coverage.ts';
 import { findOtherClusters, type OldStore, type OtherCluster } from './inspect-replaced-store.ts';
 import type { RestorableSet } from './restorable-set.ts';
 
-/** @throws PreflightError unless the operator agrees */
+/**
+ * Asks for consent. To replace another cluster that may have queues or topics, the operator must
+ * type an address. With `--yes`, that case only prints a warning.
+ * @throws PreflightError unless the operator agrees
+ */
 export async function confirmRestore(
   set: RestorableSet,
   stores: ReadonlyMap<Server, OldStore>,

@@ -8,7 +8,8 @@
 //     send, send │ cancel, send, send │ cancel │ cancel, send
 //
 // A cancel starts when the round before it has ended. The sends of a round start when its cancel
-// has ended. Calls of other ids do not wait.
+// has ended. Calls of other ids do not wait. A call that ends with `outcome_unknown` or an abort
+// may still reach the node later, so no order is promised for it.
 //
 // A waiting send must not be overtaken by a later send with its key or its id, or from its list. So
 // that one waits too, and may hold up further sends in turn.

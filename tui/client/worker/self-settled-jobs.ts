@@ -1,5 +1,6 @@
 // A job may end its own message and go on working: it acks its lease by `settle`, or its handler
-// cancels its id. The heartbeat then finds the lease gone, but must not abort the job.
+// cancels its id. The heartbeat then finds the lease gone, but must not abort the job. When
+// the handler returns, the worker's own ack gets `stale_lease`. `message.ack()` avoids that.
 //
 // The heartbeat may learn of the end before the call that caused it has its response. So such a
 // call is recorded when it begins, and the heartbeat waits for its result.

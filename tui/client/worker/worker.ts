@@ -441,6 +441,7 @@ export class Worker implements WorkerControls {
   async #handle(messages: readonly ReceivedMessage[]): Promise<void> {
     const job = new JobRun(messages, this.#options.closing);
     this.#jobs.set(messages[0]!, job);
+    // A batch is aborted only when none of its messages is left to work on.
     const onLost = (reason: unknown) => {
       if (!messages.some((message) => !message.settled && this.#heartbeat.holds(message))) {
         job.aborter.abort(reason);

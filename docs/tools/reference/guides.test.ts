@@ -11,9 +11,9 @@ const forLookUp = ['limits.md', 'older-upgrades.md', 'troubleshooting.md'];
 const handWritten = globSync('*.md', { cwd: 'docs', exclude: generated });
 const read = (page: string): string => readFileSync(`docs/${page}`, 'utf8');
 
-/** Counts the words of a page, without link targets and the bars of tables. */
+/** Counts the words of a page, without its markup. */
 function countWords(page: string): number {
-  const text = read(page).replace(/\]\(.*?\)/g, '');
+  const text = read(page).replace(/\]\(.*?\)|```\w*|<a id=.*|<!--.*?-->/g, '');
   return text.split(/\s+/).filter((word) => /\w/.test(word)).length;
 }
 

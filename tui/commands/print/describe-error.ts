@@ -115,7 +115,7 @@ const hasManyReasons: ReadonlySet<ErrorCode> = new Set([
 const needShell: ReadonlySet<ErrorCode> = new Set(['unreachable', 'forbidden_address']);
 
 const logInToOtherStore =
-  '`chasqui login USER` logs in to this store, and `chasqui register USER` creates an account in it. If the node is yours, start it with `chasqui up` instead of `serve`: that logs you in as its admin.';
+  '`chasqui login USER` logs in to this store, and `chasqui register USER` creates an account in it. If the node is yours, start it with `chasqui up` instead of `serve`: that logs you in as its admin. `chasqui context use local` then switches to that login.';
 
 const logIn =
   '`chasqui login` logs in and saves a context. A command with --url or CHASQUI_URL does not use the context.';

@@ -1,18 +1,20 @@
 // Installs only the files that a running broker needs: for `npm start`, and for the archives of
 // `npm run release`. npm installs them into a directory of this script's own, from a reduced copy
 // of the lock file. On its own, npm would download 100 MB instead of 40, and leave 190 MB instead
-// of 105.
+// of 105. The same rule for unused files applies to the libraries that `npm pack` bundles.
 const { execFileSync } = require('node:child_process');
 const {
+  appendFileSync,
   existsSync,
   mkdirSync,
   readdirSync,
   readFileSync,
   rmSync,
+  statSync,
   symlinkSync,
   writeFileSync,
 } = require('node:fs');
-const { basename, join } = require('node:path');
+const { basename, dirname, join } = require('node:path');
 const { runNpm, withRetry } = require('./run-npm.cjs');
 
 /** @typedef {Record<string, string>} Versions */
@@ -69,8 +71,35 @@ const unused = [
   /^lodash\/fp$/,
   /^underscore\/(?:amd|cjs|modules)$/,
 ];
-/** The declarations that the compiler needs to write those of the SDK. */
-const sdkTypes = /^(?:@types\/node|@typescript|typebox|undici|undici-types)\/.*\.d\.m?ts$/;
+/** The packages whose declarations the compiler needs, to write or to use those of our exports. */
+const typedPackages = [
+  '@types/node',
+  '@typescript',
+  'long',
+  'pino',
+  'pino-std-serializers',
+  'protobufjs',
+  'sonic-boom',
+  'thread-stream',
+  'typebox',
+  'undici',
+  'undici-types',
+];
+
+/**
+ * @typedef {(path: string, file: string) => boolean} FileFilter Selects a file or a directory.
+ *   `path` starts with the name of its package.
+ */
+
+/** @type {FileFilter} */
+const isUnused = (path, file) => unused.some((pattern) => pattern.test(path)) && !hasLicence(file);
+
+/** @param {string} path */
+const isNeededType = (path) =>
+  /\.d\.m?ts$/.test(path) && typedPackages.some((name) => path.startsWith(`${name}/`));
+
+/** @type {FileFilter} */
+const isUnusedWithTypes = (path, file) => !isNeededType(path) && isUnused(path, file);
 
 /**
  * Finds the lock file's entry that the package at `from` gets for `name`, as Node would.
@@ -143,15 +172,54 @@ function withAddresses(packages) {
   return Object.fromEntries(entries);
 }
 
-/** @type {(directory: string, isUnused: (path: string, file: string) => boolean, prefix?: string) => void} */
-function removeFiles(directory, isUnused, prefix = '') {
-  for (const entry of readdirSync(directory, { withFileTypes: true })) {
+/**
+ * Lists the selected files and directories. It does not look into a selected directory.
+ * @type {(directory: string, isSelected: FileFilter, prefix?: string) => string[]}
+ */
+function findFiles(directory, isSelected, prefix = '') {
+  return readdirSync(directory, { withFileTypes: true }).flatMap((entry) => {
     const file = join(directory, entry.name);
     const path = prefix + entry.name;
-    if (isUnused(path, file)) {
-      rmSync(file, { recursive: true });
-    } else if (entry.isDirectory()) {
-      removeFiles(file, isUnused, entry.name === 'node_modules' ? '' : `${path}/`);
+    if (isSelected(path, file)) {
+      return [file];
+    }
+    const innerPrefix = entry.name === 'node_modules' ? '' : `${path}/`;
+    return entry.isDirectory() ? findFiles(file, isSelected, innerPrefix) : [];
+  });
+}
+
+/** @type {(directory: string, isSelected: FileFilter) => void} */
+function removeFiles(directory, isSelected) {
+  for (const file of findFiles(directory, isSelected)) {
+    rmSync(file, { recursive: true });
+  }
+}
+
+/**
+ * Lists the unused files of the bundled libraries in `.npmignore` files, so that npm does not pack
+ * them. Deleting them would damage the clone, whose build needs all declarations.
+ *
+ * npm reads no `.npmignore` in a library's top directory. The files there stay in the package, and
+ * an unused directory gets a list of its own.
+ */
+function excludeUnusedFromPack() {
+  const topDirectory = /node_modules\/(?:@[^/]+\/)?[^/]+$/;
+  const names = Object.keys(locked)
+    .filter((path) => locked[path]?.inBundle && existsSync(path))
+    .map((path) => path.replace('node_modules/', ''))
+    .filter((name) => !name.includes('/node_modules/'));
+
+  for (const name of names) {
+    const library = `node_modules/${name}`;
+    // An earlier list may exclude a file that is needed now.
+    removeFiles(library, (path) => basename(path) === '.npmignore');
+
+    for (const file of findFiles(library, isUnusedWithTypes, `${name}/`)) {
+      if (statSync(file).isDirectory()) {
+        appendFileSync(join(file, '.npmignore'), '*\n');
+      } else if (!topDirectory.test(dirname(file))) {
+        appendFileSync(join(dirname(file), '.npmignore'), `/${basename(file)}\n`);
+      }
     }
   }
 }
@@ -178,13 +246,7 @@ async function installPackages(directory, { tools = [], signal, onProgress } = {
       signal,
     });
   }).finally(() => clearInterval(timer));
-  /** @param {string} path */
-  const isKept = (path) => tools.length > 0 && sdkTypes.test(path);
-  removeFiles(
-    join(directory, 'node_modules'),
-    (path, file) =>
-      unused.some((pattern) => pattern.test(path)) && !isKept(path) && !hasLicence(file),
-  );
+  removeFiles(join(directory, 'node_modules'), tools.length > 0 ? isUnusedWithTypes : isUnused);
   rmSync(join(directory, 'node_modules/.package-lock.json'));
 }
 
@@ -209,4 +271,4 @@ function linkNode(directory) {
   symlinkSync('../node/bin/node', link);
 }
 
-module.exports = { installPackages, keepOnlyPlatform, linkNode, scalar };
+module.exports = { excludeUnusedFromPack, installPackages, keepOnlyPlatform, linkNode, scalar };

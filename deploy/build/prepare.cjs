@@ -1,8 +1,9 @@
-// Builds the program after `npm install` in a clone, and when npm installs the package from a git
-// URL.
+// Builds the program after `npm install` in a clone, before npm packs or publishes it, and when npm
+// installs the package from a git URL.
 const { spawnSync } = require('node:child_process');
 const { existsSync, mkdirSync, realpathSync, unlinkSync } = require('node:fs');
 const { basename, join } = require('node:path');
+const { excludeUnusedFromPack } = require('./install-runtime.cjs');
 
 /**
  * Repairs `npm install -g GIT-URL` (https://github.com/npm/cli/issues/6984). npm clones into a
@@ -36,4 +37,5 @@ if (existsSync('node_modules/typescript')) {
   for (const step of ['./build.cjs', './build-commonjs.cjs']) {
     require(step);
   }
+  excludeUnusedFromPack();
 }

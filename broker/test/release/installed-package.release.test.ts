@@ -4,6 +4,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { isFullMatrix } from '../rig/full-matrix.ts';
 import { waitUntil } from '../rig/wait-until.ts';
+import { assertPackageIsSmallAndComplete } from './package-contents.ts';
 import {
   assertMessageArrives,
   assertServesDocs,
@@ -155,6 +156,8 @@ async function assertInstallRuns(
     );
     if (isGlobal) {
       symlinkSync('lib/node_modules', join(cwd, 'node_modules'));
+    } else {
+      await assertPackageIsSmallAndComplete(cwd);
     }
     await whileServing(
       [chasqui, 'up'],

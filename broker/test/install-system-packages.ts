@@ -296,6 +296,19 @@ export const systemPackages: readonly SystemPackage[] = [
     why: 'the servers of the deployment guide boot this Debian',
   },
   {
+    // Unlike qemu-user-static, it registers nothing with binfmt_misc.
+    package: 'qemu-user',
+    brings: { command: 'qemu-aarch64' },
+    tier: 'release',
+    why: 'the archive for arm64 runs in it',
+  },
+  ...['libc6', 'libatomic1', 'libstdc++6'].map<SystemPackage>((library) => ({
+    package: `${library}-arm64-cross`,
+    brings: { file: `/var/lib/dpkg/info/${library}-arm64-cross.list` },
+    tier: 'release',
+    why: 'the Node for arm64 needs it',
+  })),
+  {
     package: 'e2fsprogs',
     brings: { command: 'mkfs.ext4' },
     tier: 'release',

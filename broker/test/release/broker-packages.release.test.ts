@@ -20,8 +20,11 @@ import { runOfService } from '../deploy/service-run.ts';
 import { installScript } from '../readme/install-program.ts';
 import { isFullMatrix } from '../rig/full-matrix.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
+import { longPatienceMs, slowly, waitUntil } from '../rig/wait-until.ts';
 import { runnerVariables } from '../runner/leftover-processes.ts';
 import { createEmptyRoot, declaredLibraries, missingEmptyRoot } from './empty-root.ts';
+import { emulateArm64Node } from './emulate-arm64-node.ts';
+import { assertLicencesKept, loadEverything } from './package-contents.ts';
 import {
   assertMessageArrives,
   type Command,
@@ -32,12 +35,14 @@ import {
   whileServing,
 } from './release-rig.ts';
 
-const test = testUnless(missingEmptyRoot ?? missingPackage('tmux'));
+const arm64Libraries = ['libc6-arm64-cross', 'libatomic1-arm64-cross', 'libstdc++6-arm64-cross'];
+const test = testUnless(missingEmptyRoot ?? missingPackage('tmux', 'qemu-user', ...arm64Libraries));
 
 const ownPackage = `chasqui-linux-${process.arch}`;
+const arm64Archive = 'chasqui-linux-arm64.tar.gz';
 let released: Promise<string> | undefined;
 async function releasedFile(name: string): Promise<string> {
-  released ??= release(...(isFullMatrix ? ['.tar.gz', '.deb'] : [ownPackage]));
+  released ??= release(...(isFullMatrix ? ['.tar.gz', '.deb'] : [ownPackage, arm64Archive]));
   return join(await released, name);
 }
 
@@ -88,18 +93,12 @@ test('in an empty root directory the archive delivers a message, and chasqui up 
 });
 
 test('the archive can load each of its modules, and the libraries that load on demand', async () => {
-  const program = `
-    import { globSync } from 'node:fs';
-    const programs = /(tui.main|provision.main|keep-broker|sqlite-worker|vacuum-into|dist.scalar)\\.js$/;
-    const files = globSync('/opt/chasqui/dist/**/*.js').filter((file) => !programs.test(file));
-    for (const file of files) await import(file);
-    for (const name of ['pg', 'mysql2', 'mysql2/promise']) await import(name);
-    console.log(files.length);`;
   const script = 'cd /opt/chasqui && node_modules/.bin/node --input-type=module --eval "$0"';
   const options = { env: { ...env, LD_LIBRARY_PATH } };
   assert.ok(
-    Number(await run(['chroot', await rootWithArchive(), 'sh', '-c', script, program], options)) >
-      300,
+    Number(
+      await run(['chroot', await rootWithArchive(), 'sh', '-c', script, loadEverything], options),
+    ) > 300,
   );
 });
 
@@ -116,19 +115,7 @@ test("every file that the archive's manual links to is in the archive", async ()
 });
 
 test('each library in the archive keeps every file that has the text of a licence', async () => {
-  const directory = join(await rootWithArchive(), 'opt/chasqui');
-  const libraries = globSync('**/node_modules/{*,@*/*}/package.json', { cwd: directory }).map(
-    dirname,
-  );
-  assert.ok(libraries.includes('node_modules/pgpass'));
-
-  const texts = globSync(libraries.map((library) => `${library}/*`))
-    .filter((file) => /licen[cs]e|readme|notice|copying/i.test(file) && statSync(file).isFile())
-    .filter((file) => /warrant(?:y|ies)/i.test(readFileSync(file, 'utf8')));
-  assert.equal(
-    texts.filter((file) => !existsSync(join(directory, file))),
-    [],
-  );
+  assertLicencesKept(join(await rootWithArchive(), 'opt/chasqui'));
 });
 
 test("the manual's command accepts the checksums of the packages", async () => {
@@ -265,6 +252,32 @@ test('the .deb starts a service that delivers a message; removing it keeps the s
   await run(['dpkg', ...options, '--purge', 'chasqui']);
   assert.not(existsSync(settings));
   assert.ok(existsSync(join(root, 'var/lib/chasqui/chasqui.db')));
+});
+
+test('under QEMU, the archive for arm64 delivers a message that was sent before kill -9', async () => {
+  const home = newDirectory('arm64');
+  await run(['tar', '-xzf', await releasedFile(arm64Archive), '-C', home]);
+  emulateArm64Node(join(home, 'chasqui'));
+  const chasqui = join(home, 'chasqui/chasqui');
+  const data = join(home, '.local/share/chasqui');
+  const options = { env: { ...env, ...anyPort, HOME: home }, data };
+  // An emulated node can need more than the default timeout.
+  const queue = (...args: string[]) =>
+    run([chasqui, 'queue', ...args, '--timeout', `${longPatienceMs}ms`], options);
+  const contextIsSaved = (output: () => string) =>
+    waitUntil('the context is saved', () => output().includes('context '), slowly);
+
+  await whileServing([chasqui, 'up'], { ...options, isKilled: true }, async (_, output) => {
+    await contextIsSaved(output);
+    await queue('create', 'orders');
+    await queue('send', 'orders', '{"n":1}');
+  });
+
+  await whileServing([chasqui, 'up'], options, async (_, output) => {
+    await contextIsSaved(output);
+    const received = await queue('receive', 'orders', '--ack');
+    assert.equal(JSON.parse(received).payload, { n: 1 });
+  });
 });
 
 /** Names the platform of a program or library from its ELF or Mach-O header. */

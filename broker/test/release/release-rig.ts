@@ -102,11 +102,11 @@ export async function installNode(version: string): Promise<string> {
 
 /**
  * Runs `body` while a command serves from the directory `data`. The command must then end cleanly
- * on SIGTERM.
+ * on SIGTERM. With `isKilled`, it gets SIGKILL instead.
  */
 export async function whileServing(
   [program, ...args]: Command,
-  options: SpawnSettings & { readonly data: string },
+  options: SpawnSettings & { readonly data: string; readonly isKilled?: boolean },
   body: (address: string, output: () => string) => Promise<void>,
 ): Promise<void> {
   const child = spawn(program, args, { ...options, stdio: ['ignore', 'pipe', 'pipe'] });
@@ -124,10 +124,10 @@ export async function whileServing(
     assert.is.not(address, 'ended', output);
     await body(address, () => output);
   } finally {
-    child.kill('SIGTERM');
+    child.kill(options.isKilled ? 'SIGKILL' : 'SIGTERM');
     await ended;
   }
-  assert.is(child.exitCode, 0, output);
+  assert.is(child.signalCode ?? child.exitCode, options.isKilled ? 'SIGKILL' : 0, output);
 }
 
 async function readyAddress(child: ChildProcess, data: string): Promise<string | false> {

@@ -27,8 +27,16 @@ async function create(user: SimulatedUser, kind: 'queue' | 'topic', name: string
   await user.sees(new RegExp(`▸ ${name} .*${name} created`));
 }
 
-async function send(user: SimulatedUser, verb: 'send' | 'publish', text: string): Promise<void> {
-  await user.presses(verb);
+/** The way to a key. During an incident, only the help shows the everyday keys of home. */
+type FindKey = 'presses' | 'looksUp';
+
+async function send(
+  user: SimulatedUser,
+  verb: 'send' | 'publish',
+  text: string,
+  findKey: FindKey = 'presses',
+): Promise<void> {
+  await user[findKey](verb);
   await user.sees(/(Send|Publish) to .*Payload/);
   await user.fillsIn(text);
   await user.sees(/✔ (Sent|Published).*\? all keys/);
@@ -44,11 +52,7 @@ async function receiveCalmly(user: SimulatedUser, name: string, text: string): P
 }
 
 /** Receives one message from its row on home, and acks it. Other causes may be on the screen. */
-export async function receiveFromRow(
-  user: SimulatedUser,
-  name: string,
-  text: string,
-): Promise<void> {
+async function receiveFromRow(user: SimulatedUser, name: string, text: string): Promise<void> {
   await user.selects(name);
   await user.looksUp('receive');
   await user.sees(new RegExp(`Received .*${text}`));
@@ -92,19 +96,22 @@ export async function createTopics(ana: SimulatedUser, leo: SimulatedUser): Prom
 export async function useTopics(
   ana: SimulatedUser,
   leo: SimulatedUser,
-  receive = receiveCalmly,
+  { hasIncident = false } = {},
 ): Promise<void> {
+  const findKey = hasIncident ? 'looksUp' : 'presses';
+  const receive = hasIncident ? receiveFromRow : receiveCalmly;
+
   await leo.selects('news');
-  await leo.presses('subscribe');
+  await leo[findKey]('subscribe');
   await leo.sees(/Subscribe to .*news\/#.*Private ○ no ● yes/);
   await leo.fillsIn('reader');
   await leo.sees(/└ reader/);
 
   // The subscription collects a message while nobody listens, and later pushes one.
-  await send(ana, 'publish', 'collected');
+  await send(ana, 'publish', 'collected', findKey);
   await receive(leo, 'reader', 'collected');
   await leo.looksUp('consume');
-  await ackPushed(leo, 'pushed', () => send(ana, 'publish', 'pushed'));
+  await ackPushed(leo, 'pushed', () => send(ana, 'publish', 'pushed', findKey));
 
   await leo.sees(/▸ └ reader/);
   await leo.looksUp('delete');

@@ -3,7 +3,6 @@ import { withTmuxTerminal } from '../../../docs/tools/pictures/tmux-terminal.ts'
 import {
   createTopics,
   deleteAll,
-  receiveFromRow,
   registerAndLogInAgain,
   useQueues,
   useTopics,
@@ -133,7 +132,7 @@ async function runJourney(laptop: Laptop): Promise<void> {
       await Promise.all([ana, leo].map((user) => user.sees(/● live.*n2 does not respond/)));
       await untilFailedOver(laptop, 'n2');
 
-      await useTopics(ana, leo, receiveFromRow);
+      await useTopics(ana, leo, { hasIncident: true });
       await deleteAll(ana, leo);
     }),
   );

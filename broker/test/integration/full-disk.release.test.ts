@@ -50,8 +50,9 @@ async function exhaust(
   acked: Set<string>,
 ): Promise<Delivery> {
   rmSync(join(disk, 'chasqui.db.reserve'), { force: true });
-  fillDisk(disk, 0);
   for (let next = held.shift(); next !== undefined; next = held.shift()) {
+    // The store frees its write-ahead log whenever it can copy it.
+    fillDisk(disk, 0);
     const [result] = (await asker.settle([next])).body.results;
     if (result.error !== undefined) {
       assert.is(result.error.code, 'storage_full');

@@ -81,5 +81,6 @@ async function measureShares({ processes }: Measured, seconds: number): Promise<
   const elapsedMs = performance.now() - since;
 
   const shares = readCpuMs().map((cpuMs, node) => (100 * (cpuMs - before[node]!)) / elapsedMs);
-  return shares.sort((a, b) => a - b);
+  // RabbitMQ has a fourth process, Erlang's port mapper, which is idle.
+  return shares.sort((a, b) => a - b).slice(-3);
 }

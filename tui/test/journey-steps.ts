@@ -27,7 +27,7 @@ async function create(user: SimulatedUser, kind: 'queue' | 'topic', name: string
   await user.sees(new RegExp(`▸ ${name} .*${name} created`));
 }
 
-/** The way to a key. During an incident, only the help shows the everyday keys of home. */
+/** The method that finds a key. During an incident, only the help shows home's everyday keys. */
 type FindKey = 'presses' | 'looksUp';
 
 async function send(

@@ -34,7 +34,7 @@ export function assertLicencesKept(directory: string): void {
   );
 }
 
-/** Each expected error proves that a type is not `any`. */
+/** A program that uses each entry point. Each expected error proves that a type is not `any`. */
 const typedProgram = `
   import * as browser from 'chasqui/browser';
   import { connect } from 'chasqui/client';
@@ -70,7 +70,7 @@ async function assertTypesKept(cwd: string): Promise<void> {
   }
 }
 
-/** With all files of its libraries, the package would take 170 MiB. */
+/** The limit for the installed package. With all files of its libraries, it would take 170 MiB. */
 const mebibytesMax = 125;
 
 /** Checks the size and the contents of the package `chasqui` that a project has installed. */

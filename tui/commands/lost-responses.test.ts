@@ -43,7 +43,7 @@ test('after a lost response, only a command that takes an idempotency key advise
 
     for (const [command, said] of Object.entries({
       'login ana --password-stdin': /^chasqui: The login got no response(?!.*idempotency)/m,
-      'queue create q': /^chasqui: The response was lost(?!.*idempotency)/m,
+      'queue create q': /^chasqui: The answer was lost(?!.*idempotency)/m,
       'queue send q 1': /Sending again may create a duplicate/,
       'queue send q 1 --idempotency-key k': /again with the same --idempotency-key/,
     })) {

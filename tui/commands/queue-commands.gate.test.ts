@@ -256,7 +256,7 @@ test('a receive that finds nothing after a lost response says that a message may
         `queue receive q --timeout 50ms --url ${nodes} --token ${token}`,
       );
       assert.is(exitCode, 8, err);
-      assert.match(err, 'Nothing came within 50ms. A response was lost.');
+      assert.match(err, 'Nothing came within 50ms. An answer was lost.');
     });
     assert.is((await countsOf(rig)).leased, 1);
   }));

@@ -420,8 +420,8 @@ function unknownOutcome(cause: unknown): ChasquiError {
   }
   const detail =
     cause.code === 'stale_lease'
-      ? 'A response was lost and the lease has ended since: most likely this call settled it.'
-      : `A response was lost, so it may have been settled (${cause.message})`;
+      ? 'An answer was lost and the lease has ended since: most likely this call settled it.'
+      : `An answer was lost, so it may have been settled (${cause.message})`;
   return new ChasquiError('outcome_unknown', { detail, cause });
 }
 

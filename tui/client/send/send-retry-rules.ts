@@ -91,7 +91,7 @@ export function isOutcomeUnknown(error: unknown): error is ChasquiError {
 export function unknownOutcomeError(cause: unknown): ChasquiError {
   const why = cause instanceof Error ? cause.message : String(cause);
   return new ChasquiError('outcome_unknown', {
-    detail: `A response was lost, so it may have been accepted (${why})`,
+    detail: `An answer was lost, so it may have been accepted (${why})`,
     cause,
   });
 }

@@ -390,7 +390,7 @@ export class Transport {
  * try.
  */
 function lostResponseError(last: ChasquiError, cause: unknown): ChasquiError {
-  const detail = `The response was lost, so it may have taken effect (${last.message})`;
+  const detail = `The answer was lost, so it may have taken effect (${last.message})`;
   return new ChasquiError('outcome_unknown', { cause, requestId: last.requestId, detail });
 }
 

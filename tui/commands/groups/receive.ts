@@ -89,7 +89,7 @@ export const receive = (kind: GroupKind) =>
 
 function nothingReceived(waitMs: number, { hasLostResponse }: Fetcher): CommandError {
   const doubt = hasLostResponse
-    ? ' A response was lost. If it had messages, they come again when their leases expire.'
+    ? ' An answer was lost. If it had messages, they come again when their leases expire.'
     : '';
   return new CommandError(
     'nothing_received',

@@ -225,7 +225,7 @@ function explain(result: Settled | SettleRefused, repeated: boolean): Settled | 
     return result;
   }
   const detail =
-    'A response was lost and the lease has ended since: most likely this command settled it.';
+    'An answer was lost and the lease has ended since: most likely this command settled it.';
   return { ...result, error: { code: 'outcome_unknown', detail } };
 }
 

@@ -101,7 +101,7 @@ function refusalSentence(code: string, detail: string | undefined, reader: Reade
 const isAboutName = (detail = ''): boolean =>
   /\bA (?:\w+ )?name (?:has 1 to|cannot be ")/.test(detail);
 const isAboutLostResponse = (detail = ''): boolean =>
-  /^(?:\w+ response was lost|The login got no)/.test(detail);
+  /^(?:\w+ answer was lost|The login got no)/.test(detail);
 
 /** The codes whose standard sentence fits only some of their reasons. A detail replaces it. */
 const hasManyReasons: ReadonlySet<ErrorCode> = new Set([

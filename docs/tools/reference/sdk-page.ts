@@ -20,8 +20,8 @@ interface Declaration {
 
 type Declarations = ReadonlyMap<string, readonly Declaration[]>;
 
-/** The compiled SDK, from the root of the repository. */
-const directory = 'dist/tui/client';
+/** The SDK's source, from the root of the repository. The compiler mirrors it in `dist`. */
+const directory = 'tui/client';
 const comment = String.raw`(?:\/\*\*((?:(?!\*\/)[\s\S])*)\*\/\s*)?`;
 /** A declaration ends before the next line that is not indented and closes nothing. */
 const declarationForm = new RegExp(
@@ -64,14 +64,24 @@ function proseOf(text = ''): string {
 }
 
 /**
+ * Lists the SDK's `.d.ts` files. It goes by the source, because `dist` also keeps the output of
+ * files that were renamed or deleted.
+ */
+function declarationFiles(): string[] {
+  return readdirSync(directory, { recursive: true, encoding: 'utf8' })
+    .filter((file) => file.endsWith('.ts') && !/test|browser/.test(file))
+    .map((file) => join('dist', directory, file.replace(/\.ts$/, '.d.ts')))
+    .sort();
+}
+
+/**
  * Reads the declarations by name. A name has several if a function is overloaded, or if several
  * files declare it.
  */
 function readDeclarations(): Declarations {
-  const files = readdirSync(directory, { recursive: true, encoding: 'utf8' }).sort();
   const found = new Map<string, Declaration[]>();
-  for (const file of files.filter((one) => one.endsWith('.d.ts') && !/test|browser/.test(one))) {
-    for (const [, about, text, kind, name] of readFileSync(join(directory, file), 'utf8').matchAll(
+  for (const file of declarationFiles()) {
+    for (const [, about, text, kind, name] of readFileSync(file, 'utf8').matchAll(
       declarationForm,
     )) {
       const bodyStart =

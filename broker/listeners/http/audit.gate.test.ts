@@ -1,6 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withBrokerEdge } from '../../test/rig/http/with-broker-edge.ts';
+import { password as rigPassword, withBrokerEdge } from '../../test/rig/http/with-broker-edge.ts';
+import { waitUntil } from '../../test/rig/wait-until.ts';
 import { auditedFields, fieldForms } from '../audited-fields.ts';
 import { attributeNames } from '../sqs/queue-attributes.ts';
 import { isAudited } from './request-middleware.ts';
@@ -41,6 +42,32 @@ test('the log says who changed what, refused or not, and leaves out messages, pa
       entry('updateUser', 'admin', 'bob', 200, { password }),
     ]);
     assert.not.match(JSON.stringify(audited), /geheim/);
+  }));
+
+test('a change has its line even if the connection closes before the response', () =>
+  withBrokerEdge(async ({ app, as, call, audited }) => {
+    const alice = await as('alice');
+    await alice('POST', '/v1/queues', { json: { name: 'orders' } });
+    const session = await call('POST', '/v1/sessions', {
+      json: { username: 'alice', password: rigPassword },
+    });
+    const url = await app.listen({ host: '127.0.0.1', port: 0 });
+    app.server.once('request', ({ socket }) => socket.destroy());
+
+    const outcome = await fetch(`${url}/v1/queues/orders`, {
+      method: 'DELETE',
+      headers: { authorization: `Bearer ${session.body.accessToken}` },
+    }).catch(() => 'no response');
+    await waitUntil(
+      'the queue is deleted',
+      async () => (await alice('GET', '/v1/queues/orders')).status === 404,
+    );
+
+    assert.is(outcome, 'no response');
+    assert.equal(withoutLogIns(audited).slice(-2), [
+      { audit: 'createQueue', by: 'alice', on: 'orders', status: 201 },
+      { audit: 'deleteQueue', by: 'alice', on: 'orders', status: 204 },
+    ]);
   }));
 
 test('the line of a cancel has the dedup id in any script, and the ids of the dropped messages', () =>

@@ -286,7 +286,8 @@ export const isAudited = (method: string, operationId: string): boolean =>
  * logs failed log-ins.
  */
 export function addAuditLog(app: FastifyInstance, log: ListenerContext['log']): void {
-  app.addHook('onResponse', (request, { statusCode: status }, done) => {
+  // The hook `onResponse` would miss a change whose client has closed the connection.
+  app.addHook('onSend', (request, { statusCode: status }, _payload, done) => {
     const { method, identity, routeOptions, id: requestId } = request;
     const audit = (routeOptions.schema as { readonly operationId?: string } | undefined)
       ?.operationId;

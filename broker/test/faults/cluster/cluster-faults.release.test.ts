@@ -12,6 +12,7 @@ import { emptyDisk } from './injectors/disk-faults.ts';
 import { deadNodeReplaced, nodeAdded, nodeReplaced } from './injectors/membership-faults.ts';
 import { killLeader, pauseLeaderBriefly } from './injectors/process-faults.ts';
 import { stoppedForLong } from './injectors/zookeeper-faults.ts';
+import type { Fault } from './storm.ts';
 
 keepRealFailureTimers();
 
@@ -65,6 +66,21 @@ test('adding a node, and replacing a live and a dead one, costs nothing that was
   const kinds = report.faults.map(({ kind }) => kind);
   assert.equal(kinds, ['node added', 'node drained', 'node added', 'dead node replaced']);
   assert.ok(report.replicas.deleted > 0, 'moved replicas were deleted');
+});
+
+test('a drain that takes effect after its cancel does not stop the replacement of another node', async () => {
+  const replacedBesideLateDrain: Fault = async (storm, random) => {
+    const { nodes, client } = storm.cluster;
+    await Promise.all(nodes.slice(1).map(({ name }) => client.setDraining(name, true)));
+    return nodeReplaced(storm, random);
+  };
+  const shape = { seed: 1, nodes: 3, more: 2, isRoot: false, sharesMachine: true };
+
+  const report = await runClusterFaults({ ...shape, plan: { faults: [replacedBesideLateDrain] } });
+
+  assert.equal(report.anomalies.slice(0, 20), [], `logs and data are in ${report.directory}`);
+  const kinds = report.faults.map(({ kind }) => kind);
+  assert.equal(kinds, ['node added', 'node drained']);
 });
 
 test.run();

@@ -7,6 +7,11 @@ interface PartitionJson {
   readonly target?: readonly string[];
 }
 
+interface NodeJson {
+  readonly name: string;
+  readonly draining: boolean;
+}
+
 /**
  * A cached view of the cluster's controller, partition leaders and replicas, used to pick targets
  * for faults.
@@ -14,6 +19,7 @@ interface PartitionJson {
 export class ClusterMap {
   readonly #client: ClusterClient;
   #partitions: readonly PartitionJson[] = [];
+  #nodes: readonly NodeJson[] = [];
   #controller: string | undefined;
   #roundRobin = 0;
   /** Partition → its nodes when it was last seen without an open move. */
@@ -37,12 +43,13 @@ export class ClusterMap {
     if (response?.status !== 200) {
       return;
     }
-    const { partitions, controller } = response.body;
+    const { partitions, nodes, controller } = response.body;
     const known = new Map(this.#partitions.map((one) => [one.partition, one]));
     // A leaderless partition keeps its last known leader.
     this.#partitions = partitions.map((one: PartitionJson) =>
       one.leader === '' ? (known.get(one.partition) ?? one) : one,
     );
+    this.#nodes = nodes;
     this.#controller = controller;
     this.#countMoves();
   }
@@ -67,6 +74,10 @@ export class ClusterMap {
   /** Whether an open move has the node in its target. */
   isTarget(node: string): boolean {
     return this.#partitions.some(({ target }) => target?.includes(node));
+  }
+
+  isDraining(node: string): boolean {
+    return this.#nodes.some(({ name, draining }) => name === node && draining);
   }
 
   get controller(): string | undefined {

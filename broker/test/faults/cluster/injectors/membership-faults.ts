@@ -172,16 +172,30 @@ async function becomesTarget(storm: Storm, { name }: ServedNode): Promise<boolea
  * Keeps waiting even after fault injection ends.
  */
 async function drainUntilEmpty(
-  { cluster, map }: Storm,
+  storm: Storm,
   { name }: ServedNode,
   deadlineMs = moveMs,
 ): Promise<void> {
+  const { cluster, map } = storm;
   const isEmpty = async () => {
+    await cancelLateDrains(storm);
     const isDraining = await cluster.client.setDraining(name, true);
     await map.refresh();
     return isDraining && !map.keepsAny(name);
   };
   await waitUntil(`${name} keeps nothing`, isEmpty, { everyMs: againMs, deadlineMs });
+}
+
+/**
+ * Cancels the drains that no active fault wants, because they can leave no node to move replicas
+ * to. A request that timed out at a frozen node starts its drain when that node resumes, even if
+ * the drain was cancelled meanwhile.
+ */
+async function cancelLateDrains(storm: Storm): Promise<void> {
+  const drainingNodes = storm.allFree.filter(({ name }) => storm.map.isDraining(name));
+  for (const { name } of drainingNodes) {
+    await storm.cluster.client.setDraining(name, false);
+  }
 }
 
 /** Drains a dead node, but gives up soon: after the loss of another disk, the node must return. */

@@ -74,11 +74,7 @@ export interface Listener {
 }
 
 export type ListenErrorReason =
-  | 'bad_url'
-  | 'not_loopback'
-  | 'address_in_use'
-  | 'address_unavailable'
-  | 'bad_certificate';
+  'bad_url' | 'not_loopback' | 'address_in_use' | 'address_unavailable' | 'bad_certificate';
 
 /** The node cannot listen on an address. The message is one sentence for the operator. */
 export class ListenError extends Error {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { Entry } from '../../proto/log/protobuf-types.ts';
@@ -19,9 +19,9 @@ const same = (actual: unknown, expected: unknown) => assert.equal(copyOf(actual)
 const isMalformed = (error: unknown) => error instanceof Malformed;
 const runs = { numRuns: 500 };
 
-test('replication messages arrive unchanged and in order', () => {
+test('replication messages arrive unchanged and in order', async () => {
   const messages = fc.array(fc.tuple(fc.nat(1_000), peerMessage), { maxLength: 5 });
-  fc.assert(
+  await fc.assert(
     fc.property(messages, (sent) => {
       const bytes = Buffer.concat(
         sent.map(([partition, message]) => encodeMessage(partition, message)),
@@ -50,8 +50,8 @@ test('the bytes of entries are not copied when they are decoded', () => {
   }
 });
 
-test('plain data arrives unchanged, including undefined, maps and sets', () => {
-  fc.assert(
+test('plain data arrives unchanged, including undefined, maps and sets', async () => {
+  await fc.assert(
     fc.property(plain, (value) => same(decodePlain(encodePlain(value)), value)),
     runs,
   );
@@ -89,8 +89,8 @@ test('no field can reach the prototype of an object', () => {
   assert.throws(() => decodePlain(long), isMalformed);
 });
 
-test('every call arrives as it was', () => {
-  fc.assert(
+test('every call arrives as it was', async () => {
+  await fc.assert(
     fc.property(peerCall, (call) => same(decodeCall(encodeCall(call)), call)),
     runs,
   );
@@ -103,12 +103,12 @@ test('every call arrives as it was', () => {
   });
 });
 
-test('every response arrives as it was', () => {
-  fc.assert(
+test('every response arrives as it was', async () => {
+  await fc.assert(
     fc.property(reply, (value) => same(decodeResponse(encodeResponse(value, true)), { value })),
     runs,
   );
-  fc.assert(
+  await fc.assert(
     fc.property(plain, (value) =>
       same(decodeResponse(encodeResponse(value as object, false)), { value }),
     ),
@@ -135,11 +135,11 @@ test('an error arrives with its code, detail and retry time', () => {
   }
 });
 
-test('every chunk of a snapshot arrives as it was, a large checkpoint in pieces', () => {
+test('every chunk of a snapshot arrives as it was, a large checkpoint in pieces', async () => {
   const decoder = new ChunkDecoder();
   const arrive = (pieces: Iterable<Uint8Array>) =>
     [...pieces].map((piece) => decoder.decode(piece)).filter((chunk) => chunk !== undefined);
-  fc.assert(
+  await fc.assert(
     fc.property(snapshotChunk, (chunk) => same(arrive(encodeChunk(chunk)), [chunk])),
     runs,
   );
@@ -165,7 +165,7 @@ test('a sender of a snapshot that gives up says why', () => {
   );
 });
 
-test('undecodable bytes always cause a known kind of error', () => {
+test('undecodable bytes always cause a known kind of error', async () => {
   const decoders: ((bytes: Uint8Array) => unknown)[] = [
     decodeFrame,
     decodeCall,
@@ -181,12 +181,12 @@ test('undecodable bytes always cause a known kind of error', () => {
       }
     }
   };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => attempt(Buffer.from(bytes))),
     { numRuns: 3_000 },
   );
   const damaged = fc.tuple(peerCall, peerMessage, reply, fc.nat(), fc.nat(255));
-  fc.assert(
+  await fc.assert(
     fc.property(damaged, ([call, message, response, position, byte]) => {
       for (const whole of [
         encodeCall(call),

@@ -27,11 +27,7 @@ export function formatPeerAddress({ host, port }: PeerAddress): string {
 }
 
 type Reason =
-  | 'bad_address'
-  | 'cleartext'
-  | 'bad_certificate'
-  | 'address_in_use'
-  | 'address_unavailable';
+  'bad_address' | 'cleartext' | 'bad_certificate' | 'address_in_use' | 'address_unavailable';
 
 /** Why a node cannot take part in the network of a cluster, as one sentence for the operator. */
 export class PeerNetworkError extends Error {

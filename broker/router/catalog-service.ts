@@ -436,12 +436,7 @@ export class CatalogService {
 }
 
 type UserDeed =
-  | 'deleted'
-  | 'purged'
-  | 'message_deleted'
-  | 'matches_deleted'
-  | 'postponed'
-  | 'postponed_retried';
+  'deleted' | 'purged' | 'message_deleted' | 'matches_deleted' | 'postponed' | 'postponed_retried';
 
 function beingCreated(kind: ResourceKind): BrokerError {
   return new BrokerError('partition_unavailable', {

@@ -44,7 +44,7 @@ export async function superviseNode(
   const start = async (
     ...[addresses, stop, first]: Parameters<Restarts['start']>
   ): Promise<RunningNode> => {
-    for (let after = first; ; ) {
+    for (let after = first; ;) {
       try {
         return await restarts.start(addresses, stop, after);
       } catch (error) {

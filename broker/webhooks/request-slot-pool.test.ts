@@ -46,7 +46,7 @@ function poolOf(max: number) {
     return own;
   };
   const pass = async (ms: number) => {
-    for (const until = now + ms; now < until; ) {
+    for (const until = now + ms; now < until;) {
       await nextTick();
       now += 100;
       pool.tick();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { SocketResponseReader } from './socket-response-reader.ts';
@@ -20,7 +20,7 @@ function pack(payloads: readonly Uint8Array[]): Buffer {
   return Buffer.concat([Buffer.from(`${JSON.stringify({ messages })}\n`), ...payloads]);
 }
 
-test('a packed response gives its payloads, wherever its parts are cut', () => {
+test('a packed response gives its payloads, wherever its parts are cut', async () => {
   const payloads = fc.array(fc.uint8Array({ max: 12, maxLength: 40 }), { maxLength: 4 });
   const property = fc.property(payloads, fc.integer({ min: 1, max: 200 }), (sent, partBytes) => {
     const deliveries = read(pack(sent), partBytes).deliveries();
@@ -29,7 +29,7 @@ test('a packed response gives its payloads, wherever its parts are cut', () => {
       sent.map((payload) => ['ñ', ...payload]),
     );
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 test('a packed response with too few or too many bytes is refused', () => {

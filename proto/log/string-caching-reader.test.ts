@@ -1,17 +1,17 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import protobuf from 'protobufjs/minimal.js';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { StringCachingReader } from './string-caching-reader.ts';
 import './protobuf-setup.ts';
 
-test('a string decodes correctly whatever the cache holds', () => {
+test('a string decodes correctly whatever the cache holds', async () => {
   const text = fc.oneof(
     fc.constantFrom('', 'ann', 'bob', 'application/json', 'é', 'éab'),
     fc.string({ unit: 'grapheme' }),
   );
   const number = fc.oneof(fc.nat(300), fc.maxSafeNat());
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(text, number), { maxLength: 20 }), (written) => {
       const writer = protobuf.Writer.create();
       for (const [word, value] of written) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { anyCharacter } from '../../broker/test/rig/samples/any-character.ts';
@@ -22,7 +22,7 @@ test('text and bytes convert the same with and without Buffer', async () => {
     fc.string({ unit: anyCharacter }),
     fc.constantFrom('\ufeffmarked', 'half \ud83d'),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(texts, fc.uint8Array({ minLength: 1 }), (text, whole) => {
       const bytes = whole.subarray(1);
       const results = [web, withBuffer].map((one) => [

@@ -1,11 +1,11 @@
 import { execFileSync } from 'node:child_process';
 import { extname } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { HighChurnMap } from './high-churn-map.ts';
 
-test('a busy map has the entries of a Map, in the same order', () => {
+test('a busy map has the entries of a Map, in the same order', async () => {
   const steps = fc.array(fc.tuple(fc.boolean(), fc.nat(20)), { minLength: 200, maxLength: 400 });
   const property = fc.property(steps, (changes) => {
     const busy = new HighChurnMap();
@@ -25,7 +25,7 @@ test('a busy map has the entries of a Map, in the same order', () => {
     }
     assert.equal([...busy], [...plain]);
   });
-  fc.assert(property, { numRuns: 20 });
+  await fc.assert(property, { numRuns: 20 });
 });
 
 test('entries that pass through a busy map do not pile up in the old generation', () => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test as uvuTest } from 'uvu';
 import * as assert from 'uvu/assert';
 import { MemoryStorageAdapter } from '../memory-storage-adapter.ts';
@@ -91,7 +91,7 @@ async function compare(reference: OpenStore, store: OpenStore, runs: number): Pr
   };
   let passed = 0;
   let hasFailed = false;
-  const property = fc.asyncProperty(seeds, fc.boolean(), async (sequence, restarts) => {
+  const property = fc.property(seeds, fc.boolean(), async (sequence, restarts) => {
     // After a failure, fast-check shrinks the sequence, and each of these calls must run.
     if (!hasFailed && passed >= runs && rareKinds().length === 0) {
       return;

@@ -274,7 +274,7 @@ export class SqliteDialect implements Dialect {
   async #releasePages(pages: number, emptiesLog: boolean): Promise<void> {
     try {
       let uncut = 0;
-      for (let left = pages; left > 0 && !this.#isClosing; ) {
+      for (let left = pages; left > 0 && !this.#isClosing;) {
         await this.#waitForPruning();
         if (this.#appendedBytes > 0) {
           await sleep(shrinkDelayMs(this.#appendedBytes));

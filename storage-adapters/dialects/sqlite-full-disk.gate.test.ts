@@ -202,7 +202,7 @@ for (const floors of [[50], [25, 50], [10, 20, 30, 40, 45, 47, 48, 49, 50]]) {
           while (operation) {
             operation = (await writer.call('write', [operation, 0])).continueWith;
           }
-          for (let pages = 1; pages > 0; ) {
+          for (let pages = 1; pages > 0;) {
             pages = (await writer.call('releasePages', [100_000])).pages;
           }
         }

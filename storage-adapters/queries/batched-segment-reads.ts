@@ -21,8 +21,7 @@ const batchBytesMax = 2 * 1024 * 1024;
 
 /** Ascending offsets, or about `rows` consecutive entries below `until`. */
 export type WantedEntries =
-  | { readonly offsets: readonly number[] }
-  | { readonly until: number; readonly rows: number };
+  { readonly offsets: readonly number[] } | { readonly until: number; readonly rows: number };
 
 /** Fetches the heads of the log segments that hold the wanted entries, many in a round trip. */
 export class HeadsPrefetcher {

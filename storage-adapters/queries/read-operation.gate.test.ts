@@ -99,7 +99,7 @@ function runCounting<Result>(database: Database.Database, query: Query<Result>):
 function write(ask: Ask, operation: WriteOperation): number[] {
   const store = new StoreWriter(ask(readIdentity()).result, ask(readPartitions()).result);
   const roundTrips: number[] = [];
-  for (let next: WriteOperation | undefined = operation; next !== undefined; ) {
+  for (let next: WriteOperation | undefined = operation; next !== undefined;) {
     const asked: Asked<WriteResult> = ask(store.write(next, noGuard()));
     store.keep(asked.result);
     roundTrips.push(asked.roundTrips);

@@ -149,7 +149,7 @@ function* scanRange<Open extends SegmentHeadsReader>(
   { from, until }: Range,
   visit: Visit<Open>,
 ): Query<void> {
-  for (let next = from; next < until; ) {
+  for (let next = from; next < until;) {
     const open = yield* find(next);
     if (open === undefined) {
       return;
@@ -171,7 +171,7 @@ function* scanOffsets<Open extends SegmentHeadsReader>(
   offsets: readonly number[],
   visit: Visit<Open>,
 ): Query<void> {
-  for (let at = 0; at < offsets.length; ) {
+  for (let at = 0; at < offsets.length;) {
     const open = yield* find(offsets[at]!);
     if (open === undefined) {
       return;

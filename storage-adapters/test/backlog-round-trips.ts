@@ -77,7 +77,7 @@ export function registerBacklog(test: RegisterTest, server: () => Promise<TestSe
     await withRoundTrips(rig.port, (host, count) =>
       withClient(open(rig.url(database, host)), userToken, async (chasqui) => {
         const before = count();
-        for (let received = 0; received < jobs; ) {
+        for (let received = 0; received < jobs;) {
           const batch = await chasqui
             .queue('jobs')
             .receiveBatch({ max: jobsPerCall, leaseMs: 600_000 });

@@ -1,6 +1,6 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { jsonText, onOneLine } from '../../broker/test/rig/samples/json-text-arbitrary.ts';
@@ -20,7 +20,7 @@ test('typed and file payloads arrive unchanged: hashes, versions, long numbers, 
       '{"id":1,"id":2}',
       '{\r\n  "id": 1688888483063664642\r\n}\r\n',
     ];
-    for (const text of [...texts, ...fc.sample(jsonText, 3)]) {
+    for (const text of [...texts, ...(await fc.sample(jsonText, { numRuns: 3 }))]) {
       await writeFile(file, text);
       for (const send of [
         ['queue', 'send', 'q', '--', text],
@@ -56,7 +56,9 @@ test('JSON lines have any JSON text on one line, and change nothing else in it',
   withCommands(async ({ run }) => {
     await run('queue create q');
     await run('topic create t');
-    const texts = fc.sample(jsonText, 60).map((text) => text.replace(/[\u2028\u2029]/g, ''));
+    const texts = (await fc.sample(jsonText, { numRuns: 60 })).map((text) =>
+      text.replace(/[\u2028\u2029]/g, ''),
+    );
     const messages = texts.map((text) => ({
       payload: Buffer.from(text),
       contentType: 'application/json',

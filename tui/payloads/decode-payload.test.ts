@@ -1,6 +1,6 @@
 import { gzipSync } from 'node:zlib';
 import { encode } from '@msgpack/msgpack';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { DecodingChoice } from './decode-payload.ts';
@@ -106,10 +106,10 @@ test('CBOR may have maps and strings of indefinite length', () => {
   assert.is(shown(hex('bf616b7f61786179ffff'), 'cbor'), '[CBOR] {"k":"xy"}');
 });
 
-test('the check of lengths accepts any valid MessagePack', () => {
+test('the check of lengths accepts any valid MessagePack', async () => {
   const isKept = (value: unknown) =>
     msgpackToJson(Buffer.from(encode(value))) === JSON.stringify(value);
-  fc.assert(fc.property(fc.jsonValue({ maxDepth: 4 }), isKept));
+  await fc.assert(fc.property(fc.jsonValue({ maxDepth: 4 }), isKept));
   for (const length of [40, 300, 70_000]) {
     assert.ok(isKept(['x'.repeat(length), Array(length).fill(-length), length]));
   }

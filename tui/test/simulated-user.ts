@@ -72,7 +72,7 @@ export class SimulatedUser {
   /** Moves to the answer that starts with this text, and confirms it. */
   async answers(answer: string): Promise<void> {
     await this.sees(new RegExp(`▸ .*${answer}|${answer}.*▸ `));
-    for (let row = await this.#selectedRow(); !row.startsWith(`▸ ${answer}`); ) {
+    for (let row = await this.#selectedRow(); !row.startsWith(`▸ ${answer}`);) {
       const before = row;
       await this.presses('next choice');
       row = await waitUntil('the cursor has moved', async () => {

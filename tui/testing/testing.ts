@@ -10,8 +10,7 @@ import { pollUntil } from '../commands/up/poll-until.ts';
 
 /** The name of a queue, or the handle of a queue or subscription. */
 type GroupOrName =
-  | string
-  | Pick<ReturnType<Chasqui['queue' | 'subscription']>, 'name' | 'info' | 'why'>;
+  string | Pick<ReturnType<Chasqui['queue' | 'subscription']>, 'name' | 'info' | 'why'>;
 
 export interface TestBroker extends AsyncDisposable {
   /** A client that is logged in as admin. */

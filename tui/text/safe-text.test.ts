@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { anyCharacter } from '../../broker/test/rig/samples/any-character.ts';
@@ -26,8 +26,8 @@ test('lone surrogates become visible and pairs stay', () => {
   assert.is(safeText('a\ud83db\udc4dc👍'), 'a�b�c👍');
 });
 
-test('no text can bring a control character through', () => {
-  fc.assert(
+test('no text can bring a control character through', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: anyCharacter }), (text) => {
       assert.not.match(safeText(text), /[\p{Cc}\p{Bidi_Control}\p{Cs}]/u);
       assert.is(safeText(safeText(text)), safeText(text));

@@ -9,10 +9,7 @@ import { type CutName, cuts, type Target } from '../../test/faults/cluster/cuts.
  * does.
  */
 export type Role =
-  | 'leader of the catalog'
-  | 'other node'
-  | 'beside the leader'
-  | 'beside a follower';
+  'leader of the catalog' | 'other node' | 'beside the leader' | 'beside a follower';
 
 /** A target, and the means to send to it. */
 export interface BenchTarget extends Target {

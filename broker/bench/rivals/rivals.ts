@@ -56,7 +56,7 @@ export const redis: Rival = {
       );
     };
     const consume = async (reader: typeof first) => {
-      for (let acking: Promise<unknown> | undefined; ; ) {
+      for (let acking: Promise<unknown> | undefined; ;) {
         const ids = await read(reader, { COUNT: max });
         await acking;
         if (ids.length === 0) {
@@ -68,7 +68,7 @@ export const redis: Rival = {
     const work = async ({ concurrency, handle }: WorkerPlan) => {
       let isStopped = false;
       const working = (async () => {
-        for (let acking: Promise<unknown> | undefined; !isStopped || void (await acking); ) {
+        for (let acking: Promise<unknown> | undefined; !isStopped || void (await acking);) {
           const ids = await read(readers[0]!, { COUNT: concurrency, BLOCK: 20 });
           ids.forEach(handle);
           if (ids.length > 0) {

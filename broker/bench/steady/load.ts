@@ -31,7 +31,7 @@ export async function sendAtRate(
   const ended = work.finally(() => (isWorking = false));
   const open = new Set<Promise<unknown>>();
   const hasKeptUp = () => open.size <= perSecond * behindSeconds;
-  for (let dueAt = performance.now(); isWorking && hasKeptUp(); ) {
+  for (let dueAt = performance.now(); isWorking && hasKeptUp();) {
     for (const now = performance.now(); dueAt <= now; dueAt += 1_000 / perSecond) {
       const since = dueAt;
       const sending: Promise<unknown> = send(payload).then(() => {

@@ -488,7 +488,7 @@ const news: readonly (readonly [string, Sentence])[] = [
         await process.join();
       }
       let epoch = 0;
-      for (let left = processes; left.length > 0; ) {
+      for (let left = processes; left.length > 0;) {
         const seats = () => left.map((process) => process.last('controller')?.seat);
         await until('all agree on a new seat', () =>
           seats().every(

@@ -46,11 +46,7 @@ export interface LiveContents {
 const contentsBytesMax = 262_144;
 
 type ClusterContents =
-  | ClusterRecord
-  | PartitionRecord
-  | ControllerSeat
-  | NodeContents
-  | LiveContents;
+  ClusterRecord | PartitionRecord | ControllerSeat | NodeContents | LiveContents;
 
 /** Encodes znode content as JSON, so that operators can read it in ZooKeeper's shell. */
 export function encodeContents(

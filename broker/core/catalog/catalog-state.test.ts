@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { levelNeededBy } from '../../../proto/log/feature-level.ts';
@@ -425,9 +425,9 @@ class StoredCheckpoint {
   }
 }
 
-test('a checkpoint of changed parts and the rest of the log give the state of the whole log', () => {
+test('a checkpoint of changed parts and the rest of the log give the state of the whole log', async () => {
   const logged = fc.oneof({ arbitrary: anyEntry, weight: 10 }, fc.constant(raised(2)));
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(logged, { maxLength: 60 }),
       fc.array(fc.nat(60)),
@@ -456,8 +456,8 @@ test('a checkpoint of changed parts and the rest of the log give the state of th
   );
 });
 
-test('states that differ in anything that can be asked have different hashes', () => {
-  fc.assert(
+test('states that differ in anything that can be asked have different hashes', async () => {
+  await fc.assert(
     fc.property(
       fc.array(anyEntry, { maxLength: 20 }),
       fc.array(anyEntry, { maxLength: 20 }),
@@ -471,8 +471,8 @@ test('states that differ in anything that can be asked have different hashes', (
   );
 });
 
-test('at most one queue has a name, and every view shows the same queues', () => {
-  fc.assert(
+test('at most one queue has a name, and every view shows the same queues', async () => {
+  await fc.assert(
     fc.property(fc.array(anyEntry, { maxLength: 60 }), (entries) => {
       const state = stateOf(...entries);
       const queues = [...state.queues.values()];

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { Entry, type IEntry } from '../../../proto/log/protobuf-types.ts';
@@ -272,9 +272,9 @@ const removedHalfway: Example = [
   ],
 ];
 
-test('with any sequence of leaders and catalog replicas, the partition ends up matching the catalog', () => {
+test('with any sequence of leaders and catalog replicas, the partition ends up matching the catalog', async () => {
   const steps = fc.array(step, { maxLength: 80, size: 'max' });
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.constantFrom(2, 5, 100),
       fc.constantFrom(1, 2, 100),

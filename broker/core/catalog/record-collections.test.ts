@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { NamedRecords } from './record-collections.ts';
@@ -14,13 +14,13 @@ test('records come in the code-unit order of their names, in every locale', () =
   );
 });
 
-test('records stay sorted through changes before and after the first listing', () => {
+test('records stay sorted through changes before and after the first listing', async () => {
   const step = fc.record({
     name: fc.stringMatching(/^[ab._Z0-]{1,3}$/),
     reads: fc.boolean(),
     removes: fc.boolean(),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(step, { maxLength: 60 }),
       fc.stringMatching(/^[ab._Z0-]{0,3}$/),

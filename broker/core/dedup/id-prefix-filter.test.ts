@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { IdPrefixFilter } from './id-prefix-filter.ts';
@@ -6,9 +6,9 @@ import { IdPrefixFilter } from './id-prefix-filter.ts';
 const candidatesOf = (filter: IdPrefixFilter, prefix: string) =>
   filter.candidates(prefix, 0, 1e6, { rows: 1e6, checks: 1e6 }).offsets;
 
-test('a job is a candidate for every prefix of its id', () => {
+test('a job is a candidate for every prefix of its id', async () => {
   const ids = fc.string({ unit: 'binary', minLength: 1, maxLength: 128, size: 'max' });
-  fc.assert(
+  await fc.assert(
     fc.property(ids, (id) => {
       const filter = new IdPrefixFilter(new Float64Array());
       filter.add(7, id);

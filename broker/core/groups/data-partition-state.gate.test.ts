@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { Entry, type IEntry, Outcome, PurgeScope } from '../../../proto/log/protobuf-types.ts';
@@ -411,7 +411,7 @@ class NaiveStore {
     for (const block of this.#blocks.get(group) ?? []) {
       add(block);
     }
-    for (let next = Math.max(from, state.offsetIndex.storedUntil(group)); ; ) {
+    for (let next = Math.max(from, state.offsetIndex.storedUntil(group)); ;) {
       const run = state.offsetIndex.after(group, next, 2);
       if (run === undefined || run === 'stored') {
         return found;
@@ -496,8 +496,8 @@ class Run {
   }
 }
 
-test('for any log, counts, states, attempts and order match the model', () => {
-  fc.assert(
+test('for any log, counts, states, attempts and order match the model', async () => {
+  await fc.assert(
     fc.property(operations, (sequence) => {
       const run = new Run();
       for (const operation of sequence) {
@@ -509,8 +509,8 @@ test('for any log, counts, states, attempts and order match the model', () => {
   );
 });
 
-test('a checkpoint and the entries after it give the same hash and the same results as the whole log', () => {
-  fc.assert(
+test('a checkpoint and the entries after it give the same hash and the same results as the whole log', async () => {
+  await fc.assert(
     fc.property(operations, (sequence) => {
       const run = new Run();
       for (const operation of sequence) {

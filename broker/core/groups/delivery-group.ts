@@ -59,12 +59,7 @@ export interface QueueSeal {
 }
 
 export type CommittedMessageState =
-  | 'waiting'
-  | 'scheduled'
-  | 'dead'
-  | 'acked'
-  | 'expired'
-  | 'dropped';
+  'waiting' | 'scheduled' | 'dead' | 'acked' | 'expired' | 'dropped';
 
 /** The fields of a log entry that say when a message expires. */
 type MessageTimes = Pick<IMessage, 'expiresAt' | 'followsTtl' | 'ttlFrom'>;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { EndedIntervals } from '../packed/interval-set.ts';
@@ -42,8 +42,8 @@ function runs(
   return found;
 }
 
-test('the set knows the outcome of every offset, and uses as few intervals as possible', () => {
-  fc.assert(
+test('the set knows the outcome of every offset, and uses as few intervals as possible', async () => {
+  await fc.assert(
     fc.property(steps, (sequence) => {
       const ended = new EndedIntervals();
       const outcomes = new Array<number | undefined>(SPACE + 20).fill(undefined);

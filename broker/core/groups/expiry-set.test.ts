@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type ExpiringMessage, ExpirySet } from './expiry-set.ts';
@@ -39,8 +39,8 @@ function assertDue(
   }
 }
 
-test('the set agrees with a plain list about its members and which are due', () => {
-  fc.assert(
+test('the set agrees with a plain list about its members and which are due', async () => {
+  await fc.assert(
     fc.property(steps, (sequence) => {
       const set = new ExpirySet();
       let list: ExpiringMessage[] = [];

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { MessageStateTable, type StateRow } from './message-state-table.ts';
@@ -68,8 +68,8 @@ function assertSame(set: MessageStateTable, naive: Naive): void {
   assert.is(set.firstOffset(), naive.list[0]?.offset);
 }
 
-test('the set behaves like a sorted array of records', () => {
-  fc.assert(
+test('the set behaves like a sorted array of records', async () => {
+  await fc.assert(
     fc.property(steps, fc.constantFrom(0, 2 ** 52), (sequence, base) => {
       const set = new MessageStateTable();
       const naive = new Naive();
@@ -92,11 +92,11 @@ test('the set behaves like a sorted array of records', () => {
   );
 });
 
-test('bulk additions and removals equal single ones', () => {
+test('bulk additions and removals equal single ones', async () => {
   const offsets = fc
     .uniqueArray(fc.nat(60), { maxLength: 40 })
     .map((some) => some.sort((a, b) => a - b));
-  fc.assert(
+  await fc.assert(
     fc.property(offsets, offsets, offsets, details, (first, more, removed, value) => {
       const set = new MessageStateTable();
       const naive = new Naive();
@@ -121,8 +121,8 @@ test('bulk additions and removals equal single ones', () => {
   );
 });
 
-test('look-ups by offset and by index agree with the array', () => {
-  fc.assert(
+test('look-ups by offset and by index agree with the array', async () => {
+  await fc.assert(
     fc.property(fc.uniqueArray(fc.nat(100), { maxLength: 60 }), (offsets) => {
       const set = new MessageStateTable();
       for (const offset of offsets) {
@@ -148,8 +148,8 @@ test('look-ups by offset and by index agree with the array', () => {
   );
 });
 
-test('encoding and decoding gives an equal set, whatever the order of insertion', () => {
-  fc.assert(
+test('encoding and decoding gives an equal set, whatever the order of insertion', async () => {
+  await fc.assert(
     fc.property(fc.uniqueArray(fc.maxSafeNat(), { maxLength: 40 }), details, (offsets, value) => {
       const set = new MessageStateTable();
       const reversed = new MessageStateTable();

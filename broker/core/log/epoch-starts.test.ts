@@ -43,8 +43,8 @@ function naiveMatchEnd(first: readonly number[], second: readonly number[]): num
   return end;
 }
 
-test('every entry has the leader epoch it was appended in', () => {
-  fc.assert(
+test('every entry has the leader epoch it was appended in', async () => {
+  await fc.assert(
     fc.property(forkedLogs, ([log]) => {
       const history = historyOf(log);
       for (const [offset, leaderEpoch] of log.entries()) {
@@ -54,8 +54,8 @@ test('every entry has the leader epoch it was appended in', () => {
   );
 });
 
-test('the common prefix of two logs equals the one found entry by entry, from either side', () => {
-  fc.assert(
+test('the common prefix of two logs equals the one found entry by entry, from either side', async () => {
+  await fc.assert(
     fc.property(forkedLogs, ([first, second]) => {
       const expected = naiveMatchEnd(first, second);
       assert.is(
@@ -70,8 +70,8 @@ test('the common prefix of two logs equals the one found entry by entry, from ei
   );
 });
 
-test('a truncated history equals that of the shorter log, and earlier snapshots of it do not change', () => {
-  fc.assert(
+test('a truncated history equals that of the shorter log, and earlier snapshots of it do not change', async () => {
+  await fc.assert(
     fc.property(forkedLogs, fc.nat(20), ([log], cut) => {
       const history = historyOf(log);
       const before = history.starts;

@@ -76,7 +76,7 @@ class MessageList extends PackedRows<Columns> {
   static decode(encoded: Uint8Array | null | undefined): MessageList {
     const list = new MessageList(EMPTY);
     const reader = new VarintReader(encoded ?? new Uint8Array());
-    for (let offset = 0; !reader.done; ) {
+    for (let offset = 0; !reader.done;) {
       offset += reader.read();
       list.push(offset, reader.read());
     }

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { IEntry } from '../../../proto/log/protobuf-types.ts';
@@ -65,7 +65,7 @@ function nextEntry(random: Random, offset: number, model: Model): IEntry {
   };
 }
 
-test('the index agrees with a map, and a replica that restarts has the same state as one that does not', () => {
+test('the index agrees with a map, and a replica that restarts has the same state as one that does not', async () => {
   const agrees = (seed: number) => {
     const random = new Random(seed);
     const steady = new DataPartitionState();
@@ -91,7 +91,7 @@ test('the index agrees with a map, and a replica that restarts has the same stat
     assert.is(retained.count(topic), model.size);
     assert.is(restarted.state.hash(), steady.hash());
   };
-  fc.assert(fc.property(fc.nat(), agrees), { numRuns: 10, endOnFailure: true });
+  await fc.assert(fc.property(fc.nat(), agrees), { numRuns: 10, endOnFailure: true });
 });
 
 test('a publish rewrites one small block, and deleting the topic deletes all blocks', () => {

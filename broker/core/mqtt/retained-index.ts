@@ -193,7 +193,7 @@ class Block {
     const { addresses } = this;
     const rest = address.slice(this.prefix.length);
     let start = 0;
-    for (let high = addresses.length; start < high; ) {
+    for (let high = addresses.length; start < high;) {
       const middle = (start + high) >>> 1;
       const line = middle === 0 ? 0 : addresses.lastIndexOf('\n', middle - 1) + 1;
       const lineEnd = addresses.indexOf('\n', line);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { IntervalSet } from './interval-set.ts';
@@ -47,8 +47,8 @@ function build(
   return { set, settled };
 }
 
-test('the set holds exactly the added offsets, as merged intervals', () => {
-  fc.assert(
+test('the set holds exactly the added offsets, as merged intervals', async () => {
+  await fc.assert(
     fc.property(intervals, fc.constantFrom(0, 2 ** 52), (wanted, base) => {
       const { set, settled } = build(base, wanted);
       const expected = runs(settled);
@@ -70,8 +70,8 @@ test('the set holds exactly the added offsets, as merged intervals', () => {
   );
 });
 
-test('the cursor swallows the intervals it reaches and stops at the first gap', () => {
-  fc.assert(
+test('the cursor swallows the intervals it reaches and stops at the first gap', async () => {
+  await fc.assert(
     fc.property(intervals, intervals, (first, second) => {
       const { set, settled } = build(0, first);
       let cursor = 0;
@@ -107,8 +107,8 @@ test('an interval left behind by the cursor is a bug and is named', () => {
   assert.throws(() => set.takeUntil(7), /lies below the cursor/);
 });
 
-test('encoding and decoding gives an equal set, and equal sets give equal bytes', () => {
-  fc.assert(
+test('encoding and decoding gives an equal set, and equal sets give equal bytes', async () => {
+  await fc.assert(
     fc.property(intervals, fc.constantFrom(0, 2 ** 52), (wanted, base) => {
       const { set, settled } = build(base, wanted);
       const bytes = set.encode();

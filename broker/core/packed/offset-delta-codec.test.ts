@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { packOffsets, unpackOffsets } from './offset-delta-codec.ts';
@@ -7,8 +7,8 @@ const ascending = fc
   .uniqueArray(fc.oneof(fc.nat(300), fc.maxSafeNat()), { maxLength: 100 })
   .map((offsets) => offsets.sort((a, b) => a - b));
 
-test('packed offsets unpack unchanged', () => {
-  fc.assert(
+test('packed offsets unpack unchanged', async () => {
+  await fc.assert(
     fc.property(ascending, (offsets) => {
       assert.equal(unpackOffsets(packOffsets(offsets)), offsets);
       assert.equal(packOffsets(Float64Array.from(offsets)), packOffsets(offsets));
@@ -16,8 +16,8 @@ test('packed offsets unpack unchanged', () => {
   );
 });
 
-test('unpacking from an offset leaves out the earlier ones', () => {
-  fc.assert(
+test('unpacking from an offset leaves out the earlier ones', async () => {
+  await fc.assert(
     fc.property(ascending, fc.nat(400), (offsets, from) => {
       const above = offsets.filter((offset) => offset >= from);
       assert.equal(unpackOffsets(packOffsets(offsets), { from }), above);

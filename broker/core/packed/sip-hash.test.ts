@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { sipHash } from './sip-hash.ts';
@@ -22,10 +22,10 @@ test('one bit of the message or of the key changes the tag', () => {
   assert.not.equal(sipHash(key, words), sipHash({ ...key, k0: [0x03020101, 0x07060504] }, words));
 });
 
-test('the tag of any message is the one that arithmetic with whole 64-bit numbers gives', () => {
+test('the tag of any message is the one that arithmetic with whole 64-bit numbers gives', async () => {
   const word = fc.integer({ min: -(2 ** 31), max: 2 ** 31 - 1 });
   const pairs = fc.array(fc.tuple(word, word), { minLength: 1, maxLength: 10 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.tuple(word, word), fc.tuple(word, word), pairs, (k0, k1, message) => {
       assert.equal(sipHash({ k0, k1 }, message.flat()), plainSipHash(k0, k1, message));
     }),

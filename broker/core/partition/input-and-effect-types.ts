@@ -177,13 +177,7 @@ export type MessageLocation = Readonly<Record<'offset' | 'from' | 'size', number
 
 /** The component that requested a read, and gets its result. */
 export type ReadRequester =
-  | 'dispatcher'
-  | 'overflow'
-  | 'seek'
-  | 'tokens'
-  | 'postpone'
-  | 'holds'
-  | 'leader';
+  'dispatcher' | 'overflow' | 'seek' | 'tokens' | 'postpone' | 'holds' | 'leader';
 
 /** Turns `{ a: Fields }` into the union of `{ type: 'a' } & Fields & Common`. */
 type Variants<ByType, Common = unknown> = {

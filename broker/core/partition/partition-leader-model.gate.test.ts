@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type ISettled, Outcome } from '../../../proto/log/protobuf-types.ts';
@@ -613,8 +613,8 @@ function isLive({ state }: NaiveMessage): boolean {
   return state === 'waiting' || state === 'scheduled';
 }
 
-test('no message is lost, duplicated, leased twice, or delivered out of order or after its end, despite failures and restarts', () => {
-  fc.assert(
+test('no message is lost, duplicated, leased twice, or delivered out of order or after its end, despite failures and restarts', async () => {
+  await fc.assert(
     fc.property(steps, (sequence) => {
       const rig = new Rig();
       for (const step of sequence) {
@@ -624,7 +624,7 @@ test('no message is lost, duplicated, leased twice, or delivered out of order or
       rig.drain();
       rig.check();
     }),
-    { numRuns: 300, includeErrorInReport: true },
+    { numRuns: 300 },
   );
 });
 

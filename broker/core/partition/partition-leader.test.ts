@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { ReplyValue } from './input-and-effect-types.ts';
@@ -170,10 +170,10 @@ const deeds: readonly Deed[] = [
   (leader) => leader.store(),
 ];
 
-test('a step-down responds to every request once, and refuses none that is in the log', () => {
+test('a step-down responds to every request once, and refuses none that is in the log', async () => {
   const limited = { maxLength: 6, dropOldest: true };
   const options = fc.constantFrom({}, limited);
-  fc.assert(
+  await fc.assert(
     fc.property(
       options,
       fc.array(fc.nat(deeds.length - 1), { maxLength: 60 }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { FilterTrie } from './filter-trie.ts';
@@ -36,8 +36,8 @@ const addresses = fc.array(literal, { minLength: 1, maxLength: 7 });
 const wildcard = fc.constantFrom('*', '+', '#');
 const filters = fc.array(fc.oneof(literal, wildcard), { minLength: 1, maxLength: 6 });
 
-test('an address reaches exactly the filters that match it level by level', () => {
-  fc.assert(
+test('an address reaches exactly the filters that match it level by level', async () => {
+  await fc.assert(
     fc.property(
       fc.array(filters, { maxLength: 30 }),
       fc.array(addresses, { maxLength: 10 }),
@@ -59,8 +59,8 @@ test('an address reaches exactly the filters that match it level by level', () =
   );
 });
 
-test('a filter that was removed is not reached any more, and leaves nothing behind', () => {
-  fc.assert(
+test('a filter that was removed is not reached any more, and leaves nothing behind', async () => {
+  await fc.assert(
     fc.property(
       fc.array(filters, { maxLength: 20 }),
       addresses,

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { IMessage } from '../../../proto/log/protobuf-types.ts';
@@ -133,7 +133,7 @@ function termsOf(value: Value, path: readonly JsonStep[]): (string | undefined)[
   return 'wrapped' in value ? [...own, ...termsOf(value.wrapped, path)] : own;
 }
 
-test('a term for a JSON value selects exactly the messages that have this trait', () => {
+test('a term for a JSON value selects exactly the messages that have this trait', async () => {
   const payload = fc.oneof(
     anyValue.map((value) => ({ value, text: jsonOf(value) })),
     nestedValue.map((value) => ({ value, text: base64Of(value) })),
@@ -151,10 +151,10 @@ test('a term for a JSON value selects exactly the messages that have this trait'
     });
     checkTerms(messages);
   });
-  fc.assert(property, { seed, numRuns: 200 });
+  await fc.assert(property, { seed, numRuns: 200 });
 });
 
-test('a term for a key, a sender, a name, an address or a header selects exactly the messages that have this trait', () => {
+test('a term for a key, a sender, a name, an address or a header selects exactly the messages that have this trait', async () => {
   const text = oddText.filter((one) => one !== '');
   const fields = fc.record({
     key: text,
@@ -183,7 +183,7 @@ test('a term for a key, a sender, a name, an address or a header selects exactly
     });
     checkTerms(messages);
   });
-  fc.assert(property, { seed, numRuns: 150 });
+  await fc.assert(property, { seed, numRuns: 150 });
 });
 
 test.run();

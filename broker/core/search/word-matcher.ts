@@ -122,7 +122,7 @@ class WordFinder {
 
   *#readBytes(bytes: Uint8Array): Steps<void> {
     this.readText('\n');
-    for (let start = 0; start < bytes.length && this.missing.size > 0; ) {
+    for (let start = 0; start < bytes.length && this.missing.size > 0;) {
       if (start > 0) {
         yield;
       }

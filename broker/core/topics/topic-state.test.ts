@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type IEntry, Outcome } from '../../../proto/log/protobuf-types.ts';
@@ -196,8 +196,8 @@ function replay(log: readonly IEntry[]): DataPartitionState {
   return state;
 }
 
-test('a message reaches exactly the subscriptions whose filter matches and that were there before it', () => {
-  fc.assert(
+test('a message reaches exactly the subscriptions whose filter matches and that were there before it', async () => {
+  await fc.assert(
     fc.property(steps, (sequence) => {
       const naive = new NaiveTopics();
       for (const step of sequence) {
@@ -219,8 +219,8 @@ test('a message reaches exactly the subscriptions whose filter matches and that 
   );
 });
 
-test('a row stays while its topic or a subscription it reached needs it', () => {
-  fc.assert(
+test('a row stays while its topic or a subscription it reached needs it', async () => {
+  await fc.assert(
     fc.property(steps, (sequence) => {
       const naive = new NaiveTopics();
       for (const step of sequence) {
@@ -270,8 +270,8 @@ test('offsets between returned or dead messages of a subscription count towards 
   assert.is(state.garbage.sharedEnded, 5);
 });
 
-test('a checkpoint and the entries after it give the same hash and the same matches as the whole log', () => {
-  fc.assert(
+test('a checkpoint and the entries after it give the same hash and the same matches as the whole log', async () => {
+  await fc.assert(
     fc.property(steps, steps, (before, after) => {
       const naive = new NaiveTopics();
       for (const step of before) {

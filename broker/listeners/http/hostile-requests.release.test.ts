@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { GroupCalls } from '../../router/groups/group-types.ts';
@@ -306,7 +306,7 @@ test('a thousand valid and corrupted requests to all operations cause no interna
   withHttpEdge({ router: easyRouter, auth: easyAuth }, async ({ app, call, logged }) => {
     const seen = new Map<number, number>();
     await fc.assert(
-      fc.asyncProperty(requestArbitrary(app.swagger()), async ({ method, path, headers, raw }) => {
+      fc.property(requestArbitrary(app.swagger()), async ({ method, path, headers, raw }) => {
         const { status } = await call(method, path, {
           headers,
           ...(raw === undefined ? {} : { raw }),
@@ -346,7 +346,7 @@ test('valid and corrupted requests cause no internal error in a real node', () =
     let call = await as('fuzzer');
     const seen = new Map<number, number>();
     await fc.assert(
-      fc.asyncProperty(requestArbitrary(app.swagger()), fc.boolean(), async (request, toQueue) => {
+      fc.property(requestArbitrary(app.swagger()), fc.boolean(), async (request, toQueue) => {
         const { method, path, headers, raw } = adapted(request, toQueue);
         if (toQueue) {
           await call('POST', '/v1/queues', { json: { name: 'orders' } });

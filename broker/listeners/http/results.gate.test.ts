@@ -267,7 +267,7 @@ test('results are found far behind their messages, and large ones come in severa
       await send();
     }
     const sizes = [];
-    for (const left = new Set(ids); left.size > 0; ) {
+    for (const left = new Set(ids); left.size > 0;) {
       const { ends } = (await queue.ann('POST', '/v1/messages/ends', { json: { ids: [...left] } }))
         .body;
       for (const { id, result } of ends) {

@@ -363,7 +363,7 @@ test('a message published while a subscription is being filled reaches it once',
     await Promise.all([filling, ...sending]);
     await filled(alice, 's');
     const got: unknown[] = [];
-    for (let last = 1; last > 0; ) {
+    for (let last = 1; last > 0;) {
       const messages = await receive(alice, 's', { max: 500 });
       got.push(...payloads(messages));
       await ack(alice, 's', messages);

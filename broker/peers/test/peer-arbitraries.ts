@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { Message } from '../../../proto/log/protobuf-types.ts';
 import type { PeerMessage } from '../../core/cluster/replica/peer-message.ts';

@@ -48,7 +48,7 @@ export async function surveyGroups(survey: LeaderSurvey, onError: (error: unknow
     const ofKind = suspects.filter((record) => record.kind === kind);
     const byRunner = Map.groupBy(ofKind, (record) => runnerOf(catalog, record));
     const judging = Array.from(led, async ([runner, open]) => {
-      for (const records = byRunner.get(runner) ?? []; records.length > 0; ) {
+      for (const records = byRunner.get(runner) ?? []; records.length > 0;) {
         const batch = records.splice(0, healthReadsMax);
         comparable.push(...(await judgeBatch(survey, open, batch, onError)));
       }

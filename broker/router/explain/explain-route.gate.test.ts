@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { RouteExplanation } from '../../../proto/http/explain-route.ts';
@@ -50,7 +50,7 @@ onNode(
     await topics.create(admin, 'open', { partitions: 2 });
     await topics.create(admin, 'closed', { private: true });
     const filters = joined(['open', 'closed', '*', '#'], levels('a', 'b', '', '*', '#'));
-    for (const [index, filter] of fc.sample(filters, 60).entries()) {
+    for (const [index, filter] of (await fc.sample(filters, { numRuns: 60 })).entries()) {
       await subscriptions.put(admin, `s${index}`, { filter }, {});
     }
     const accepted = async () => {
@@ -63,19 +63,15 @@ onNode(
       { ...ana, grants: [{ pattern: 'closed', rights: ['consume'] }] },
     ];
     const addresses = joined(['open', 'closed', 'missing'], levels('a', 'b', '*')).map(String);
-    const property = fc.asyncProperty(
-      addresses,
-      fc.constantFrom(...actors),
-      async (address, actor) => {
-        const before = await accepted();
-        const explanation = await node.router.explainRoute(actor, { address });
-        assert.is(await publish(node, actor, address), explanation.refusal?.code);
-        const reached = [...(await accepted())]
-          .filter(([name, count]) => count > before.get(name)!)
-          .map(([name]) => name);
-        assert.equal(reached, explanation.refusal ? [] : getting(explanation, 'subscription'));
-      },
-    );
+    const property = fc.property(addresses, fc.constantFrom(...actors), async (address, actor) => {
+      const before = await accepted();
+      const explanation = await node.router.explainRoute(actor, { address });
+      assert.is(await publish(node, actor, address), explanation.refusal?.code);
+      const reached = [...(await accepted())]
+        .filter(([name, count]) => count > before.get(name)!)
+        .map(([name]) => name);
+      assert.equal(reached, explanation.refusal ? [] : getting(explanation, 'subscription'));
+    });
     await fc.assert(property, { numRuns: 150 });
     for (const name of (await accepted()).keys()) {
       await subscriptions.delete(admin, name);
@@ -92,7 +88,7 @@ onNode('exactly the MQTT clients that explain names get a published message', as
     )
     .map((parts) => parts.join('') || '#');
   const clients = await Promise.all(
-    fc.sample(fc.tuple(filters, filters), 16).map(async (own, index) => {
+    (await fc.sample(fc.tuple(filters, filters), { numRuns: 16 })).map(async (own, index) => {
       const client = await node.connect({
         clientId: `c${index + 10}`,
         protocolVersion: 4,
@@ -106,7 +102,9 @@ onNode('exactly the MQTT clients that explain names get a published message', as
   );
   const publisher = await node.connect();
   const names = [
-    ...new Set(fc.sample(joined(['home', 'own', '', '$app'], levels('a', 'b', '*')), 60)),
+    ...new Set(
+      await fc.sample(joined(['home', 'own', '', '$app'], levels('a', 'b', '*')), { numRuns: 60 }),
+    ),
   ].filter(Boolean);
   const expected = clients.map((): string[] => []);
   for (const name of names) {

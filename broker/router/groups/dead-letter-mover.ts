@@ -126,7 +126,7 @@ async function sweep(
       }
     }
   };
-  for (let from: number | undefined = 0; from !== undefined && refused === undefined; ) {
+  for (let from: number | undefined = 0; from !== undefined && refused === undefined;) {
     // A permission may have ended through another node.
     await catalog.catchUp();
     const page: PageOf<BrowsedRow> = await catalog.runtime.query(runner, {

@@ -117,7 +117,7 @@ test('a subscription is counted, judged and retried over all its partitions', ()
     await topics.create(ann, 'shop', { partitions: 3 });
     await subscriptions.put(ann, 'q', { filter: 'shop' }, {});
     await send(30, { queue: '', topic: { name: 'shop', path: '' } });
-    for (let failed = 0; failed < 30; ) {
+    for (let failed = 0; failed < 30;) {
       failed += await fail(30, 'down');
     }
     assert.equal(await why(), [

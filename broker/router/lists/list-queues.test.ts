@@ -38,7 +38,7 @@ async function withQueues(body: (rig: RuntimeRig) => Promise<void>): Promise<voi
 
 async function walk({ router }: RuntimeRig, query: ListRequest, actor = ann): Promise<string[]> {
   const names: string[] = [];
-  for (let cursor: string | undefined = ''; cursor !== undefined; ) {
+  for (let cursor: string | undefined = ''; cursor !== undefined;) {
     const page = await router.listQueues(actor, { ...query, ...(cursor === '' ? {} : { cursor }) });
     assert.is(page.place, undefined);
     names.push(...namesOf(page.items));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
@@ -77,31 +77,27 @@ test('the queues next to a position are found even if one partition has them all
     isCentred: fc.boolean(),
   });
   await fc.assert(
-    fc.asyncProperty(
-      fc.oneof(spread, oneSided),
-      wish,
-      async (portOf, { from, limit, isCentred }) => {
-        const queues = portOf.map((port, id) => ({
-          id,
-          name: `q-${String(id).padStart(3, '0')}`,
-          port,
-          live: id % 3,
-        }));
-        const all = queues.toSorted((a, b) => b.live - a.live || a.id - b.id);
-        const { items, start, total } = await mergeSortedPage(rankersWith(queues), {
-          order: 'desc',
-          from,
-          limit,
-          isCentred,
-        });
-        assert.is(total, 100);
-        assert.equal(
-          items.map(({ id }) => id),
-          all.slice(start, start + limit).map(({ id }) => id),
-        );
-        assert.is(items.length, Math.min(limit, 100 - start));
-      },
-    ),
+    fc.property(fc.oneof(spread, oneSided), wish, async (portOf, { from, limit, isCentred }) => {
+      const queues = portOf.map((port, id) => ({
+        id,
+        name: `q-${String(id).padStart(3, '0')}`,
+        port,
+        live: id % 3,
+      }));
+      const all = queues.toSorted((a, b) => b.live - a.live || a.id - b.id);
+      const { items, start, total } = await mergeSortedPage(rankersWith(queues), {
+        order: 'desc',
+        from,
+        limit,
+        isCentred,
+      });
+      assert.is(total, 100);
+      assert.equal(
+        items.map(({ id }) => id),
+        all.slice(start, start + limit).map(({ id }) => id),
+      );
+      assert.is(items.length, Math.min(limit, 100 - start));
+    }),
   );
 });
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
@@ -9,15 +9,7 @@ const never = new AbortController().signal;
 const wish = { sort: 'name', order: 'asc', limit: 10, oldest: true } as const;
 
 type Step =
-  | 'publish'
-  | 'schedule'
-  | 'receive'
-  | 'ack'
-  | 'nack'
-  | 'reject'
-  | 'redrive'
-  | 'purge'
-  | 'pass';
+  'publish' | 'schedule' | 'receive' | 'ack' | 'nack' | 'reject' | 'redrive' | 'purge' | 'pass';
 const steps = fc.array(
   fc.constantFrom<Step>(
     'publish',
@@ -116,9 +108,9 @@ async function take(rig: RuntimeRig, step: Step, leases: Map<GroupCalls, string[
   clock.tick(10);
 }
 
-test('a list with `oldest` reports the oldest message, however earlier ones ended', () =>
-  fc.assert(
-    fc.asyncProperty(steps, (taken) =>
+test('a list with `oldest` reports the oldest message, however earlier ones ended', async () =>
+  await fc.assert(
+    fc.property(steps, (taken) =>
       withRuntime(async (rig) => {
         const { router } = rig;
         await router.createQueue(ann, 'orders', {});

@@ -51,12 +51,7 @@ export interface LocalConnections {
 }
 
 type OfConnection =
-  | 'protocol'
-  | 'transport'
-  | 'connectedAt'
-  | 'keepAliveSeconds'
-  | 'received'
-  | 'sent';
+  'protocol' | 'transport' | 'connectedAt' | 'keepAliveSeconds' | 'received' | 'sent';
 
 /** An MQTT client that is connected or has a stored session. */
 export interface ClientView

@@ -38,7 +38,7 @@ export class SessionRouteUpdater {
       this.#passFrom = log.highWatermark;
       this.#pass = log.state.clients.values();
     }
-    for (let work = 0; work < filtersPerTick && this.#pass !== undefined; ) {
+    for (let work = 0; work < filtersPerTick && this.#pass !== undefined;) {
       const { value: record } = this.#pass.next();
       if (record === undefined) {
         this.#pass = undefined;

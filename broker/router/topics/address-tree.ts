@@ -308,7 +308,7 @@ function branches(
     !closed?.includes(address) &&
     (size <= openUpTo || size === all.length || open?.includes(address) === true);
   const add = (first: number, end: number, start: number, depth: number): void => {
-    for (let from = first; from < end; ) {
+    for (let from = first; from < end;) {
       const { key, to } = branchAt(all, from, start);
       const row = {
         key,

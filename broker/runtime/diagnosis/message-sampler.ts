@@ -95,7 +95,7 @@ export class MessageSampler {
    */
   async offsetAt(time: number, lowest = historyFrom(this.#source, this.#group)): Promise<number> {
     let low = lowest;
-    for (let high = this.#group.nextMatchFrom; low < high && !this.#reader.isUsedUp; ) {
+    for (let high = this.#group.nextMatchFrom; low < high && !this.#reader.isUsedUp;) {
       const middle = Math.floor((low + high) / 2);
       const { value: row } = await this.#reader.entries([middle]).next();
       if ((row?.entry.timestamp ?? 0) < time) {

@@ -93,7 +93,7 @@ class WaitSets {
     const sampler = this.#sampler();
     const inOrder = await sampler.search(group.cursor, group.nextMatchFrom, async (from, until) => {
       const offsets: number[] = [];
-      for (let next = from; next < until; ) {
+      for (let next = from; next < until;) {
         const run = (await offsetsFrom(source, group.id, next, until - next))?.offsets ?? [until];
         offsets.push(...run.filter((offset) => offset < until));
         next = run.at(-1)! + 1;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { RankPosition } from '../queries/partition-query-types.ts';
@@ -14,7 +14,7 @@ const group = fc.record({
   isPrivate: fc.boolean(),
 });
 
-test('a ranking lists the visible queues around a position, sorted', () => {
+test('a ranking lists the visible queues around a position, sorted', async () => {
   const wishes = fc.record({
     by: fc.constantFrom('depth', 'held', 'dead'),
     order: fc.constantFrom('asc', 'desc'),
@@ -31,7 +31,7 @@ test('a ranking lists the visible queues around a position, sorted', () => {
     before: fc.integer({ min: 0, max: 12 }),
     after: fc.integer({ min: 0, max: 12 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(group, { maxLength: 60 }), wishes, fc.boolean(), (drawn, wish, admin) => {
       const groups = drawn.map(({ live, dead, owner, kind, isSubscription, isPrivate }, id) => {
         const definition = { id, name: `${kind}${(id * 7) % 61}`, owner, private: isPrivate };

@@ -51,7 +51,7 @@ export async function findOldDeadJob(
   const hashes = hashesOf(source);
   const hash = hashText(dedupId) | 0;
   const offsets: number[] = [];
-  for (let bytes = 0; index > 0 && offsets.length < readMax.letters && bytes < readMax.bytes; ) {
+  for (let bytes = 0; index > 0 && offsets.length < readMax.letters && bytes < readMax.bytes;) {
     const { offset, size } = dead.at(--index);
     if ((hashes.get(offset) ?? hash) !== hash) {
       continue;

@@ -96,7 +96,7 @@ export class HistoryIdSearch {
   async findIn(range: SearchRange): Promise<Outcome> {
     const source = this.#source;
     const hash = hashText(this.#dedupId);
-    for (let { below } = range; ; ) {
+    for (let { below } = range; ;) {
       await source.timeSlicer.giveWay();
       const first = Math.max(range.from, historyStartOf(source.log));
       if (below <= Math.max(first, groupIn(source, this.#queue).start)) {
@@ -147,7 +147,7 @@ const rowsAtOnce = 200;
 
 /** Yields the dedup ids of a queue's messages in a range, newest first. */
 async function* idsBackwards(source: QuerySource, queue: number, { from, below }: SearchRange) {
-  for (let until: number | undefined = below; until !== undefined; ) {
+  for (let until: number | undefined = below; until !== undefined;) {
     const { offsets, next }: LastCandidates = await lastCandidates(
       source,
       queue,

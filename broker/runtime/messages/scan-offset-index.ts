@@ -64,7 +64,7 @@ async function lastBetween(
   count: number,
 ): Promise<number[]> {
   let last: number[] = [];
-  for (let position = from; position < below; ) {
+  for (let position = from; position < below;) {
     await source.timeSlicer.giveWay();
     const run = await offsetsFrom(source, id, position, Math.max(count, readAtOnce.rows));
     if (run === undefined) {

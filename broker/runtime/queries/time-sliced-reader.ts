@@ -188,7 +188,7 @@ export async function* readNonMessages(
   until: number,
   alsoOf?: number,
 ) {
-  for (let start = from; start < until; ) {
+  for (let start = from; start < until;) {
     await log.timeSlicer.giveWay();
     const rows = await log.storage.readStreams(log.partition, start, until, streamsAtOnce);
 

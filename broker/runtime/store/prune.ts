@@ -167,7 +167,7 @@ export class Pruner {
    * starts the next batch.
    */
   async *#slices(start: number, end: number) {
-    for (let next = start; next < end; ) {
+    for (let next = start; next < end;) {
       const found = await this.#storage.readStreams(this.#partition, next, end, sliceRows);
       next = found.length < sliceRows ? end : found.at(-1)!.offset + 1;
       yield { found, next };
@@ -216,7 +216,7 @@ export class Pruner {
 
   /** Reads the blocks of a group's offset index that overlap [start, end), one at a time. */
   async *#blocks(group: number, start: number, end: number): AsyncGenerator<IndexBlock> {
-    for (let from = start; from < end; ) {
+    for (let from = start; from < end;) {
       const block = await this.#blockAt(group, from);
       if (block === undefined || block.firstOffset >= end) {
         return;

@@ -169,7 +169,7 @@ test('many groups that drain at once stay within the allowed bytes, and no row i
   const rowsPerGroup = 2_000;
 
   const drained = draining.map(async (group) => {
-    for (let next = 0; next < rowsPerGroup; ) {
+    for (let next = 0; next < rowsPerGroup;) {
       next += (await backlog.serve(offsetsFrom(next, 5), group)).length;
       assert.ok(backlog.ahead.bytes <= bytesMax);
     }

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { cachedBytes, RowCache } from './row-cache.ts';
@@ -59,7 +59,7 @@ test('a truncation in the middle of a batch leaves none of the truncated entries
   assert.is(cache.get(1, 0)?.[0], 1);
 });
 
-test('after any appends and truncations, the cache has the newest batch and no wrong entry', () => {
+test('after any appends and truncations, the cache has the newest batch and no wrong entry', async () => {
   const sizes = fc.array(fc.nat(60), { minLength: 1, maxLength: 4 });
   const step = fc.record({ partition: fc.nat(2), sizes, cut: fc.option(fc.nat(5), { freq: 2 }) });
   const property = fc.property(fc.array(step, { minLength: 60, maxLength: 120 }), (steps) => {
@@ -84,7 +84,7 @@ test('after any appends and truncations, the cache has the newest batch and no w
       }
     }
   });
-  fc.assert(property, { numRuns: 30 });
+  await fc.assert(property, { numRuns: 30 });
 });
 
 /** Runs `body`, and counts the elements of the arrays that it shifts or copies. */

@@ -177,7 +177,7 @@ async function consume(
   group: Pick<ReturnType<Chasqui['queue']>, 'receiveBatch'>,
   count: number,
 ): Promise<void> {
-  for (let left = count; left > 0; ) {
+  for (let left = count; left > 0;) {
     const messages = await group.receiveBatch({ max: left, waitMs: limits.waitMsMax });
     assert.ok(messages.length > 0, `${left} messages are missing`);
     await Promise.all(messages.map((message) => message.ack()));

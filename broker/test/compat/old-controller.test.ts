@@ -34,7 +34,7 @@ function assertAtRest(world: ClusterModel, Type: typeof Controller): void {
   assert.equal([...world.reasons(), ...world.reasons(20 * minute)], []);
 }
 
-test('a rolling upgrade from 0.6.0 changes no replica and no preferred leader', () => {
+test('a rolling upgrade from 0.6.0 changes no replica and no preferred leader', async () => {
   const property = fc.property(growths, (growth) => {
     const world = grownCluster(growth, OldController);
     const placement = () => [...world.records.values()].map(({ record }) => record.replicas);
@@ -47,10 +47,10 @@ test('a rolling upgrade from 0.6.0 changes no replica and no preferred leader', 
     }
     assert.equal(placement(), before);
   });
-  fc.assert(property, { numRuns: 10 });
+  await fc.assert(property, { numRuns: 10 });
 });
 
-test('old and new controllers that take turns during a growth come to rest', () => {
+test('old and new controllers that take turns during a growth come to rest', async () => {
   const property = fc.property(growths, fc.integer({ min: 1, max: 4 }), (growth, rounds) => {
     const world = grownCluster(growth, OldController);
     startNodes(world, world.nodes.size + 2, growth.zones);
@@ -67,7 +67,7 @@ test('old and new controllers that take turns during a growth come to rest', () 
     assertAtRest(world, OldController);
     assertAtRest(world, Controller);
   });
-  fc.assert(property, { numRuns: 8 });
+  await fc.assert(property, { numRuns: 8 });
 });
 
 test('a cluster that 0.6.0 founded spreads each topic when it grows', () => {

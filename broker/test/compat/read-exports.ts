@@ -9,7 +9,7 @@ import {
   SymbolFlags,
   type Type,
   TypeFlags,
-} from 'typescript/unstable/sync';
+} from 'typescript/sync';
 
 /**
  * Reads the names that each entry of the package exports, types included: the form of
@@ -23,7 +23,7 @@ export async function readExports(): Promise<Record<string, unknown>> {
   const api = new API();
   try {
     const { program, checker } = api
-      .updateSnapshot({ openProjects: [resolve('tsconfig.json')] })
+      .createSnapshot({ openProjects: [resolve('tsconfig.json')] })
       .getProjects()[0]!;
     const found: Record<string, unknown> = {};
     for (const [entry, { default: compiled }] of Object.entries(entries)) {

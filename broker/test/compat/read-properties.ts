@@ -6,7 +6,7 @@ import {
   SignatureKind,
   type Type,
   TypeFlags,
-} from 'typescript/unstable/sync';
+} from 'typescript/sync';
 import { isPublic, memberName } from './read-exports.ts';
 
 /**
@@ -52,7 +52,7 @@ export function readProperties(frozen: unknown): Tree {
   const api = new API();
   try {
     const { program, checker } = api
-      .updateSnapshot({ openProjects: [resolve('tsconfig.json')] })
+      .createSnapshot({ openProjects: [resolve('tsconfig.json')] })
       .getProjects()[0]!;
     const source = program.getSourceFile(resolve('broker/test/compat/frozen-types.ts'))!;
     const groups = checker.getExportsOfModule(checker.getSymbolAtLocation(source)!);

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { missingResults, resultsWithAdditions } from './frozen-results.ts';
@@ -39,7 +39,7 @@ test('freezing keeps an item that another one covers, a nested union, and an old
   assertSame(withAdditions({ arity: 'one' }, { arity: 'optional' }), { arity: 'one' });
 });
 
-test('freezing a list loses no frozen entry, adds every new one, and is done after one run', () => {
+test('freezing a list loses no frozen entry, adds every new one, and is done after one run', async () => {
   const { list } = fc.letrec((tie) => ({
     list: fc.array(tie('item'), { maxLength: 3 }),
     item: fc.oneof(
@@ -49,7 +49,7 @@ test('freezing a list loses no frozen entry, adds every new one, and is done aft
     ),
   }));
 
-  fc.assert(
+  await fc.assert(
     fc.property(list, list, (frozen, current) => {
       const extended = withAdditions(frozen, current);
       assert.equal(missingEntries(frozen, extended), []);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type HostileRequest, requestArbitrary } from '../rig/samples/request-arbitrary.ts';
 import type { FuzzCounts } from './fuzz-counts.ts';
 
@@ -94,9 +94,9 @@ export async function fuzzHttp(
   const document = (await (await fetch(`${address}/openapi.json`)).json()) as object;
   const caller = new Caller(address, `fuzzer-${seed}`);
   await caller.makeThings();
-  const requests = fc
-    .sample(fc.tuple(requestArbitrary(document), fc.boolean()), { numRuns: runs, seed })
-    .values();
+  const requests = (
+    await fc.sample(fc.tuple(requestArbitrary(document), fc.boolean()), { numRuns: runs, seed })
+  ).values();
   const worker = async (): Promise<void> => {
     for (const [drawn, isAimed] of requests) {
       // Log-outs are skipped, because a new user would have fewer permissions to the things created

@@ -1,5 +1,5 @@
 import { inspect } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { BrokerError } from '../../core/broker-error.ts';
 import { decodeCall, encodeCall } from '../../peers/call-codec.ts';
 import { Malformed } from '../../peers/decode-checks.ts';
@@ -111,7 +111,10 @@ export async function fuzzPeerCalls(runs: number, seed: number, counts: FuzzCoun
       { weight: 4, arbitrary: partitionRequest },
       { weight: 1, arbitrary: peerCall },
     );
-    for (const [drawn, damaged] of fc.sample(fc.tuple(calls, damage), { numRuns: runs, seed })) {
+    for (const [drawn, damaged] of await fc.sample(fc.tuple(calls, damage), {
+      numRuns: runs,
+      seed,
+    })) {
       const call = received(aimed(drawn), damaged);
       if (call === undefined) {
         counts.add('means nothing');

@@ -70,6 +70,11 @@ const houseRules: readonly HouseRule[] = [
     forbids: /\btest\.before(?:\.each)?\(/,
   },
   {
+    name: 'a property is awaited, or its test passes before it has run',
+    appliesTo: (path) => !isOwnChecker(path),
+    forbids: /(?<!await )\bfc\.assert\(/,
+  },
+  {
     name: 'no path of one machine',
     appliesTo: (path) => !isOwnChecker(path),
     forbids: /["'`\s(](?:\/work\/|\/farm\/|\/home\/[a-z]|\/Users\/[A-Za-z]|\/root\/)/,

@@ -227,7 +227,7 @@ testFleet(
     );
     for (const filter of ['#', `${fleet}/#`]) {
       const found: string[] = [];
-      for (let cursor: string | undefined = ''; cursor !== undefined; ) {
+      for (let cursor: string | undefined = ''; cursor !== undefined;) {
         const page = await ben.call(
           'GET',
           `/retained?${query({ filter, limit: '1', ...(cursor && { cursor }) })}`,

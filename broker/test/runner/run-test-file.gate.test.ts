@@ -55,7 +55,7 @@ test('property tests are seeded, also when only a helper imports fast-check', ()
   withFixtures(async ({ directory, run }) => {
     writeFileSync(
       join(directory, 'inner.js'),
-      `export { default as fc } from 'fast-check'; import './outer.js';`,
+      `export * as fc from 'fast-check'; import './outer.js';`,
     );
     writeFileSync(join(directory, 'outer.js'), `export * from './inner.js';`);
     const { output } = await run(`import { fc } from './outer.js';

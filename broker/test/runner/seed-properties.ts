@@ -1,5 +1,5 @@
 // Loaded before a file with property tests, so that each run tries the same cases.
 // `SEED=7 npm test` tries others.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 fc.configureGlobal({ seed: Number(process.env.SEED ?? 1) });

@@ -22,7 +22,7 @@ export async function runOnEachChange(
       }
     });
   }
-  for (let isBuilt = true; ; ) {
+  for (let isBuilt = true; ;) {
     const outdated = AbortSignal.any([signal, changed.signal]);
     if (isBuilt) {
       await run(outdated);

@@ -85,7 +85,7 @@ export class RunningImage implements DiskMishap {
     const { history, world } = this.#cluster;
     const endOf = (partition: number) => history.log(partition).length;
 
-    for (let isProven = false; !isProven; ) {
+    for (let isProven = false; !isProven;) {
       const saved = history.partitions.map((partition) => [partition, endOf(partition)] as const);
       await world.time.wait(savedMs);
       isProven =

@@ -98,14 +98,7 @@ export type AdvisedCommand = readonly string[];
 
 /** A key of the screen, by its name in the table of keys. 4 opens the view of the cluster. */
 export type AdviceKeyName =
-  | 'options'
-  | 'resume'
-  | 'retry'
-  | 'release'
-  | 'redriveAll'
-  | 'postpone'
-  | 'undoPostpone'
-  | 4;
+  'options' | 'resume' | 'retry' | 'release' | 'redriveAll' | 'postpone' | 'undoPostpone' | 4;
 
 /** The key that helps, its effect, and for `options` the field at which the form opens. */
 export type AdvisedKey = readonly [key: AdviceKeyName, effect: string, field?: string];

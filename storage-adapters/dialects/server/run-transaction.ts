@@ -144,7 +144,7 @@ function holdsSecret(segment: StoredSegment): boolean {
 /** Groups the rows into as few `insert` statements as the limits allow. */
 function* insertions({ insert, rows }: Insertion): Generator<{ sql: string; values: SqlValue[] }> {
   const furtherRow = `, ${insert.slice(insert.lastIndexOf('('))}`;
-  for (let at = 0; at < rows.length; ) {
+  for (let at = 0; at < rows.length;) {
     const count = countThatFits(rows, at);
     yield { sql: insert + furtherRow.repeat(count - 1), values: rows.slice(at, at + count).flat() };
     at += count;

@@ -77,7 +77,7 @@ export class ConnectionWatchdog {
     readonly isWaiting: boolean;
     readonly receivedCount: number;
   }) {
-    for (let silentSteps = 0; socket.isOpen; ) {
+    for (let silentSteps = 0; socket.isOpen;) {
       const { receivedCount } = socket;
       const isSilent = () =>
         socket.isOpen && socket.isWaiting && socket.receivedCount === receivedCount;
@@ -151,7 +151,7 @@ export class ConnectionWatchdog {
    */
   async #isDead(isSilent: () => boolean): Promise<boolean> {
     let delaySteps = steps.inFlight;
-    for (let responseCount = 0; isSilent(); ) {
+    for (let responseCount = 0; isSilent();) {
       if (responseCount === 2) {
         return true;
       }

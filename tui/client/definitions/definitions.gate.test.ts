@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { formatLevels, parseFilter } from '../../../broker/core/routing/topic-filter.ts';
@@ -88,7 +88,7 @@ test('one apply takes a queue or subscription from any options to any others', (
       )
       .filter((set) => checkDefinitions(set).issues.length === 0);
     await definitions.apply({ topics: [{ name: 't' }], queues: [{ name: 'dead' }] });
-    const property = fc.asyncProperty(sets, async (set) => {
+    const property = fc.property(sets, async (set) => {
       await definitions.apply(set);
       assert.equal(await definitions.plan(set), []);
       assert.equal(await definitions.plan(await definitions.export()), []);
@@ -158,7 +158,7 @@ test('a schedule keeps the exact payload through an export, and one apply change
     assert.is((await schedules.get('s2')).paused, true);
   }));
 
-test('a filter is accepted and stored by the same rules as on a node', () => {
+test('a filter is accepted and stored by the same rules as on a node', async () => {
   const levels = fc.array(fc.constantFrom('a', '', '*', '+', '#', 'a*', '\n'), {
     minLength: 1,
     maxLength: 6,
@@ -169,7 +169,7 @@ test('a filter is accepted and stored by the same rules as on a node', () => {
     }).definitions;
     assert.is(subscriptions![0]?.filter, parseFilter(filter)?.join('/'));
   });
-  fc.assert(property, { numRuns: 1_000 });
+  await fc.assert(property, { numRuns: 1_000 });
 });
 
 test('one difference that cannot be applied stops all others', () =>

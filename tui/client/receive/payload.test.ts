@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { jsonText } from '../../../broker/test/rig/samples/json-text-arbitrary.ts';
@@ -37,11 +37,11 @@ test('any JSON text that is sent as bytes comes back byte by byte, white space a
   withNodeAndClient(async (client) => {
     await client.queues.create({ name: 'q' });
     await client.topics.create({ name: 't' });
-    const texts = fc.sample(
+    const texts = await fc.sample(
       fc
         .tuple(fc.constantFrom('', '\n '), jsonText, fc.constantFrom('', '\r\n'))
         .map((parts) => parts.join('')),
-      100,
+      { numRuns: 100 },
     );
     const messages = texts.map((text) => ({ payload: Buffer.from(text), contentType }));
     const check = (from: string, received: readonly PublishedMessage[]) => {

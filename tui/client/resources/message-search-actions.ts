@@ -35,7 +35,7 @@ export async function* matchPages<Page extends IdPage>(
   scannedMax = Number.POSITIVE_INFINITY,
 ): AsyncGenerator<Page, void, undefined> {
   let cursor: string | undefined;
-  for (let left = scannedMax; left > 0; ) {
+  for (let left = scannedMax; left > 0;) {
     const page = await read({
       limit: Math.min(limits.matchesMax, left),
       ...(cursor !== undefined && { cursor }),
@@ -264,7 +264,7 @@ export class GroupMatches {
       repeatable: true,
     } as const;
     let retried = 0;
-    for (let more = true; more; ) {
+    for (let more = true; more;) {
       signal?.throwIfAborted();
       const response = await this.#ask<RetryPostponedResult>(call);
       retried += response.retried;

@@ -25,7 +25,7 @@ export async function retryDuringOutage<T>(
   ask: (isAgain: boolean) => Promise<T>,
 ): Promise<T> {
   const until = clock.now() + patienceMs;
-  for (let isAgain = false; ; ) {
+  for (let isAgain = false; ;) {
     try {
       return await ask(isAgain);
     } catch (error) {

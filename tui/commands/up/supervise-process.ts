@@ -56,7 +56,7 @@ export function superviseProcess<R extends Running>(
   const stopping = new AbortController();
   let running = first;
   const keep = async (): Promise<void> => {
-    for (let soon = 0; ; ) {
+    for (let soon = 0; ;) {
       const since = now();
       await running.ended;
       if (stopping.signal.aborted) {

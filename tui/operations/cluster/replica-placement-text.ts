@@ -7,8 +7,7 @@ type Partition = Cluster['partitions'][number];
 
 /** A queue, or else a subscription or topic. */
 export type Partitioned =
-  | { readonly partition: number }
-  | { readonly partitions: readonly number[] };
+  { readonly partition: number } | { readonly partitions: readonly number[] };
 
 /**
  * The state of a node's replica of a partition. While a partition moves, replicas are `arriving`

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import {
@@ -74,7 +74,7 @@ test('typing replaces a suggestion, and moving the cursor keeps it', () => {
   assert.is(editField(editField(proposedField('1m'), typed), typed).value, '55');
 });
 
-test('whatever is typed, the cursor stays inside the text and on a character', () => {
+test('whatever is typed, the cursor stays inside the text and on a character', async () => {
   const motions: CursorMotion[] = [
     'character-left',
     'character-right',
@@ -92,7 +92,7 @@ test('whatever is typed, the cursor stays inside the text and on a character', (
       fc.constantFrom(...motions).map((span): TextEdit => ({ kind: 'delete', span })),
     ),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(edits, (list) => {
       const end = list.reduce(editField, emptyField);
       assert.ok(end.cursor >= 0 && end.cursor <= end.value.length);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import stringWidth from 'string-width';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -33,8 +33,8 @@ test('control characters are shown, and never obeyed', () => {
   assert.is(fitText('a\u001b[2Jb', 8), 'a␛[2Jb  ');
 });
 
-test('whatever the text, the cell is exactly as wide as asked', () => {
-  fc.assert(
+test('whatever the text, the cell is exactly as wide as asked', async () => {
+  await fc.assert(
     fc.property(
       fc.string({ unit: anyCharacter }),
       fc.integer({ min: 0, max: 30 }),
@@ -70,8 +70,8 @@ test('wide characters move to the next row whole', () => {
   );
 });
 
-test('wrapped rows cover the whole text, and no row is too wide', () => {
-  fc.assert(
+test('wrapped rows cover the whole text, and no row is too wide', async () => {
+  await fc.assert(
     fc.property(
       fc.string({ unit: anyCharacter }),
       fc.integer({ min: 2, max: 20 }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type Permission, permissions } from '../../../proto/access-table.ts';
@@ -106,7 +106,7 @@ test('whatever permissions a user has, home and the map show no name, payload or
     }
     await using eve = await connect({ nodes: node.url, token: await node.tokenOf('eve') });
     const some = fc.subarray([...permissions], { maxLength: 2 });
-    const property = fc.asyncProperty(
+    const property = fc.property(
       fc.record({ vault: some, diary: some, spy: some }),
       async (granted: Granted) => {
         const given = things.filter((name) => granted[name].length > 0);

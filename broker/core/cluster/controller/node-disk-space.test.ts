@@ -262,7 +262,7 @@ function play({ nodes, zones, troubles }: History): DiskClusterModel {
   return world;
 }
 
-test('moves come to rest whichever disks fill, and a partition lacks a replica only without a spare node', () => {
+test('moves come to rest whichever disks fill, and a partition lacks a replica only without a spare node', async () => {
   const property = fc.property(histories, (history) => {
     const world = play(history);
     world.rest();
@@ -275,10 +275,10 @@ test('moves come to rest whichever disks fill, and a partition lacks a replica o
       assert.ok(spare.length === 0 || leader === undefined, `${spare} could join ${replicas}`);
     }
   });
-  fc.assert(property, { numRuns: 60 });
+  await fc.assert(property, { numRuns: 60 });
 });
 
-test('all replicas are in sync and evenly spread once every disk has space again', () => {
+test('all replicas are in sync and evenly spread once every disk has space again', async () => {
   const property = fc.property(histories, (history) => {
     const world = play({ ...history, zones: 0 });
     world.capacity.clear();
@@ -292,7 +292,7 @@ test('all replicas are in sync and evenly spread once every disk has space again
       assert.is(world.all.filter(({ replicas }) => replicas.includes(name)).length, 3);
     }
   });
-  fc.assert(property, { numRuns: 30 });
+  await fc.assert(property, { numRuns: 30 });
 });
 
 test.run();

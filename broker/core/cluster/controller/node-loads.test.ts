@@ -24,7 +24,7 @@ test('in a new cluster, no node has two replicas or leaders of a topic more than
   }
 });
 
-test('growth spreads each topic nearly as well as founding, at once or in steps, with or without zones', () => {
+test('growth spreads each topic nearly as well as founding, at once or in steps, with or without zones', async () => {
   const isSpread = (sizes: number[], zones: number, partitions: number) => {
     const founded = grownCluster({ sizes: sizes.slice(-1), zones, partitions });
     assertSpreadAsFounded(grownCluster({ sizes, zones, partitions }), founded);
@@ -35,19 +35,19 @@ test('growth spreads each topic nearly as well as founding, at once or in steps,
   }
   isSpread([1, 3], 0, 32);
   isSpread([3, 4, 5, 6, 7, 8, 9], 0, 32);
-  fc.assert(fc.property(growths, fc.constantFrom(0, 3), partitionCounts, isSpread), {
+  await fc.assert(fc.property(growths, fc.constantFrom(0, 3), partitionCounts, isSpread), {
     numRuns: 10,
   });
 });
 
-test('each topic is still spread after a drain', () => {
+test('each topic is still spread after a drain', async () => {
   const isSpread = (size: number, pick: number) => {
     const world = grownCluster({ sizes: [3, size] });
     world.live(`n${1 + (pick % size)}`, { isDraining: true });
     world.settle();
     assertSpreadAsFounded(world, grownCluster({ sizes: [size - 1] }));
   };
-  fc.assert(fc.property(fc.integer({ min: 4, max: 9 }), fc.nat(), isSpread), { numRuns: 6 });
+  await fc.assert(fc.property(fc.integer({ min: 4, max: 9 }), fc.nat(), isSpread), { numRuns: 6 });
 });
 
 test('growth leaves each node its share of the replicas, and copies only what the new nodes keep', () => {

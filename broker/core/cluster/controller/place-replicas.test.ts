@@ -34,8 +34,8 @@ function loadsOf(
 
 const spread = (numbers: readonly number[]) => Math.max(...numbers) - Math.min(...numbers);
 
-test('every partition has its replicas on different nodes that are there, and no node has two more than another', () => {
-  fc.assert(
+test('every partition has its replicas on different nodes that are there, and no node has two more than another', async () => {
+  await fc.assert(
     fc.property(placements, (placement) => {
       const placed = placeReplicas(placement);
       const { nodes, replicationFactor, partitions } = placement;
@@ -63,8 +63,8 @@ test('without nodes no replica is placed', () => {
   );
 });
 
-test('placing a second time moves nothing', () => {
-  fc.assert(
+test('placing a second time moves nothing', async () => {
+  await fc.assert(
     fc.property(placements, (placement) => {
       const placed = placeReplicas(placement);
       assert.equal([...placeReplicas({ ...placement, partitions: placed })], [...placed]);
@@ -87,8 +87,8 @@ const complete = placements.map(({ nodes, replicationFactor, partitions }) => {
   };
 });
 
-test('where no replica is missing no more of them move than a level placement needs', () => {
-  fc.assert(
+test('where no replica is missing no more of them move than a level placement needs', async () => {
+  await fc.assert(
     fc.property(complete, (placement) => {
       const placed = placeReplicas(placement);
       assert.is(movedOf(placement, placed), fewestMoves(placement));

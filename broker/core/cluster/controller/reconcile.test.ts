@@ -97,8 +97,8 @@ const states = fc
     return world;
   });
 
-test('decisions converge from any state: every partition has a leader and its replicas, and loads are even', () => {
-  fc.assert(
+test('decisions converge from any state: every partition has a leader and its replicas, and loads are even', async () => {
+  await fc.assert(
     fc.property(states, (world) => {
       world.settle();
       assertSettled(world);
@@ -107,8 +107,8 @@ test('decisions converge from any state: every partition has a leader and its re
   );
 });
 
-test('decisions also converge when the controller changes every few rounds', () => {
-  fc.assert(
+test('decisions also converge when the controller changes every few rounds', async () => {
+  await fc.assert(
     fc.property(states, fc.integer({ min: 1, max: 4 }), (world, every) => {
       for (let round = 1; round < 40; round++) {
         world.catchUp();
@@ -124,12 +124,12 @@ test('decisions also converge when the controller changes every few rounds', () 
   );
 });
 
-test('an even load costs no more moves than it must', () => {
+test('an even load costs no more moves than it must', async () => {
   const lists = fc.array(fc.shuffledSubarray([...names], { minLength: 3, maxLength: 3 }), {
     minLength: 6,
     maxLength: 6,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(lists, (replicas) => {
       const world = new ClusterModel();
       for (const name of names) {

@@ -84,14 +84,14 @@ function zonedWorld(letters: string, of = { ...cluster, partitions: 11 }): Clust
   return world;
 }
 
-test('from any placement, each partition is spread over the zones as far as possible, and then stays', () => {
+test('from any placement, each partition is spread over the zones as far as possible, and then stays', async () => {
   const placements = fc
     .record({ letters: layouts, replicationFactor: fc.integer({ min: 1, max: 5 }) })
     .chain((shape) => {
       const replicas = fc.shuffledSubarray([...nodesFrom(shape.letters), 'gone']);
       return fc.array(replicas, { maxLength: 24 }).map((lists) => ({ ...shape, lists }));
     });
-  fc.assert(
+  await fc.assert(
     fc.property(placements, ({ letters, replicationFactor, lists }) => {
       const given = { nodes: nodesFrom(letters), replicationFactor, zones: zonesFrom(letters) };
       const placed = placeReplicas({ ...given, partitions: new Map(lists.entries()) });
@@ -102,8 +102,8 @@ test('from any placement, each partition is spread over the zones as far as poss
   );
 });
 
-test('a new cluster begins in different zones, at any feature level, and moves nothing afterwards', () => {
-  fc.assert(
+test('a new cluster begins in different zones, at any feature level, and moves nothing afterwards', async () => {
+  await fc.assert(
     fc.property(layouts, (letters) => {
       const world = new ClusterModel({ ...cluster, partitions: 11 });
       world.featureLevel = 1;
@@ -120,8 +120,8 @@ test('a new cluster begins in different zones, at any feature level, and moves n
   );
 });
 
-test('a cluster whose nodes get zones spreads its replicas by itself, and no node copies a partition twice', () => {
-  fc.assert(
+test('a cluster whose nodes get zones spreads its replicas by itself, and no node copies a partition twice', async () => {
+  await fc.assert(
     fc.property(layouts, fc.integer({ min: 2, max: 4 }), (letters, copies) => {
       const world = createClusterModel(nodesFrom(letters), {
         partitions: 32,
@@ -137,8 +137,8 @@ test('a cluster whose nodes get zones spreads its replicas by itself, and no nod
   );
 });
 
-test('controllers with and without zones that take turns come to rest, and the zones count once the level has risen', () => {
-  fc.assert(
+test('controllers with and without zones that take turns come to rest, and the zones count once the level has risen', async () => {
+  await fc.assert(
     fc.property(layouts, (letters) => {
       const world = zonedWorld(letters);
       world.featureLevel = zonesFeatureLevel - 1;
@@ -160,8 +160,8 @@ test('controllers with and without zones that take turns come to rest, and the z
   );
 });
 
-test('the replicas of a node that is gone or drained are replaced in the zones that have none', () => {
-  fc.assert(
+test('the replicas of a node that is gone or drained are replaced in the zones that have none', async () => {
+  await fc.assert(
     fc.property(layouts, fc.nat(), fc.boolean(), (letters, pick, isDrained) => {
       fc.pre(letters.length > 3);
       const world = zonedWorld(letters);
@@ -221,12 +221,12 @@ test('a new replica avoids the zone of a replica whose node is down for a short 
   }
 });
 
-test('a raised replication factor reaches every partition, whose minInSync rises to 2 only when it has three in sync', () => {
+test('a raised replication factor reaches every partition, whose minInSync rises to 2 only when it has three in sync', async () => {
   const raises = fc.record({
     from: fc.integer({ min: 1, max: 2 }),
     to: fc.integer({ min: 2, max: 5 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(layouts, raises, (letters, { from, to }) => {
       fc.pre(from < to && to <= letters.length);
       const world = zonedWorld(letters, { partitions: 11, copies: from, minInSync: 1 });

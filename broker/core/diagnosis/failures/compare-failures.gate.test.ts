@@ -129,7 +129,7 @@ function plantedQueue(random: Random, plant: (typeof plantings)[string]): Job[] 
   const failsIfBad = random() < 0.5 ? 1 : 0.8;
   const failsOtherwise = random() < 0.5 ? 0 : 0.03;
   const jobs: Job[] = [];
-  for (let left = between(random, 20, 30); left > 0; ) {
+  for (let left = between(random, 20, 30); left > 0;) {
     const isBad = random() < badShare;
     const end = byChance(random, isBad ? failsIfBad : failsOtherwise);
     jobs.push({ message: plant(fields(), isBad, between(random, 1, 4)), end });

@@ -7,7 +7,7 @@ function follow(groups: number, minutes: number, costs: { survey: number; inspec
   const timetable = new InspectionSchedule(0);
   const lasting = Array.from({ length: groups }, (_, group) => ({ group, kind: 'late' as const }));
   const tasks: { group: number; at: number; ms: number }[] = [];
-  for (let at = 0; at < minutes * 60_000; ) {
+  for (let at = 0; at < minutes * 60_000;) {
     const task = timetable.isSurveyDue(at) ? 'survey' : timetable.dueInspection(at);
     if (task === undefined) {
       at += 50;

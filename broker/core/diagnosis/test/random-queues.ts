@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 export type Random = () => number;
 
@@ -7,7 +7,8 @@ export type Random = () => number;
  * which it returned true.
  */
 export function shareOf(runs: number, test: (random: Random) => boolean): number {
-  const seeds = fc.sample(fc.noBias(fc.integer()), runs);
+  const random = randomFrom(fc.readConfigureGlobal().seed ?? 1);
+  const seeds = Array.from({ length: runs }, () => between(random, 0, 2 ** 32 - 1));
   return seeds.filter((seed) => test(randomFrom(seed))).length / runs;
 }
 

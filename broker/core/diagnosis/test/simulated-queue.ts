@@ -89,7 +89,7 @@ export function sendTimes(
   partAt = (_at: number) => 1,
 ) {
   const times: number[] = [];
-  for (let at = from; ; ) {
+  for (let at = from; ;) {
     at -= (1_000 * Math.log(1 - random())) / perSecondMax;
     if (at >= until) {
       return times;
@@ -186,7 +186,7 @@ class Simulation {
 
   /** Gives the ready jobs to the workers that have capacity, round robin. */
   #deliver(): void {
-    for (let refusals = 0; refusals < this.#workers.length; ) {
+    for (let refusals = 0; refusals < this.#workers.length;) {
       const worker = this.#workers[this.#nextWorker % this.#workers.length]!;
       if (this.#hasCapacity(worker)) {
         const job = this.#takeReady();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { OneQueueLeader } from '../../partition/test/one-queue-leader.ts';
@@ -52,7 +52,7 @@ test('a late extension does not take a key over its limit', () => {
   });
 });
 
-test('under any mix of work, no key exceeds its limit, and the queue drains', () => {
+test('under any mix of work, no key exceeds its limit, and the queue drains', async () => {
   const open = (leader: OneQueueLeader, n: number) => {
     const leases = leader.partition.dispatcher(1)?.leases;
     const held = leader.leased.filter(({ lease }) => leases?.get(lease.offset) === lease);
@@ -87,7 +87,7 @@ test('under any mix of work, no key exceeds its limit, and the queue drains', ()
     }
     assert.is(leader.group.live, 0);
   });
-  fc.assert(check, { numRuns: 60, seed: 1 });
+  await fc.assert(check, { numRuns: 60, seed: 1 });
 });
 
 test.run();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { formatLease, parseLease } from './lease-token.ts';
@@ -17,16 +17,16 @@ const claims = fc
   })
   .map((claim) => ({ ...claim, from: Math.min(claim.from, claim.offset) }));
 
-test('a token parses back to its claim', () => {
-  fc.assert(
+test('a token parses back to its claim', async () => {
+  await fc.assert(
     fc.property(claims, (claim) => {
       assert.equal(parseLease(key, formatLease(key, 7, claim)), { partition: 7, claim });
     }),
   );
 });
 
-test('a token with one changed character is invalid', () => {
-  fc.assert(
+test('a token with one changed character is invalid', async () => {
+  await fc.assert(
     fc.property(
       claims,
       fc.nat(),
@@ -41,7 +41,7 @@ test('a token with one changed character is invalid', () => {
   );
 });
 
-test('tokens of other clusters and arbitrary texts are invalid', () => {
+test('tokens of other clusters and arbitrary texts are invalid', async () => {
   const text = formatLease(key, 7, {
     group: 1,
     offset: 2,
@@ -52,7 +52,7 @@ test('tokens of other clusters and arbitrary texts are invalid', () => {
     nonce: 9,
   });
   assert.is(parseLease({ ...key, k1: [3, 5] }, text), undefined);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string(), (other) => {
       assert.is(parseLease(key, other), undefined);
     }),

@@ -210,7 +210,7 @@ export class OrderIndex {
    * they are only marked as dead letters, because a redrive needs their key and priority.
    */
   end(from: number, to: number, isDead: boolean): void {
-    for (let next = from; next < to; ) {
+    for (let next = from; next < to;) {
       const row = this.#rows.first([next]);
       if (row === undefined || row[0]! >= to) {
         return;

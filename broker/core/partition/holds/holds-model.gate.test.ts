@@ -1,7 +1,7 @@
 // Random steps around holds, with slow reads, restarts and rules of postponement. These rules
 // apply in any case: no message has two leases, an ordered key keeps its order, a message that
 // cannot expire never passes a hold of an unordered queue, and in the end nothing is left behind.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { HoldScope } from '../../../../proto/nack-hold-types.ts';
@@ -114,7 +114,7 @@ const step = fc.oneof(
 );
 
 for (const options of [{}, fair, ordered, { ...fair, maxLeasedPerKey: 1 }]) {
-  test(`random steps around holds keep the rules of delivery: ${Object.keys(options)}`, () => {
+  test(`random steps around holds keep the rules of delivery: ${Object.keys(options)}`, async () => {
     const steps = fc.array(fc.noBias(step), { minLength: 100, maxLength: 150 });
     const property = fc.property(constantFrom(0, 0, 30_000), steps, (ttlMs, all) => {
       const run = new Run({ ...options, ttlMs });
@@ -123,7 +123,7 @@ for (const options of [{}, fair, ordered, { ...fair, maxLeasedPerKey: 1 }]) {
       }
       run.finish();
     });
-    fc.assert(property, { numRuns: Number(process.env.RUNS ?? 10), endOnFailure: true });
+    await fc.assert(property, { numRuns: Number(process.env.RUNS ?? 10), endOnFailure: true });
   });
 }
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { Entry, type IEntry, Outcome } from '../../../../proto/log/protobuf-types.ts';
@@ -49,7 +49,7 @@ function goneBack(options = {}): OneQueueLeader {
 /** Receives and acks until nothing is left, and returns the offsets. */
 function drain(leader: OneQueueLeader): number[] {
   const offsets: number[] = [];
-  for (let emptyRounds = 0; emptyRounds < 3; ) {
+  for (let emptyRounds = 0; emptyRounds < 3;) {
     const grants = leader.receive(4);
     settle(leader, leasesOf(grants));
     offsets.push(...offsetsOf(grants));
@@ -210,8 +210,8 @@ function twoHistories(before: Steps, after: Steps, options: object) {
 
 const action = fc.constantFrom(...actions);
 
-test('tokens of another history settle nothing', () => {
-  fc.assert(
+test('tokens of another history settle nothing', async () => {
+  await fc.assert(
     fc.property(
       steps,
       steps,
@@ -241,11 +241,11 @@ const anyClaim = fc.record({
   nonce: upTo(9),
 });
 
-test('no token without a stamp, however stale or foreign, makes the counts of a queue wrong', () => {
+test('no token without a stamp, however stale or foreign, makes the counts of a queue wrong', async () => {
   const requests = fc.array(fc.tuple(fc.array(anyClaim, { maxLength: 30 }), action, fc.boolean()), {
     maxLength: 5,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(steps, steps, queueOptions, requests, (before, after, options, requests) => {
       const { old, leader } = twoHistories(before, after, options);
       const { live, acked } = leader.group;
@@ -316,12 +316,12 @@ test('a correct ack after a wrong one of release 0.2.0 costs one more delivery',
   assert.equal([leader.group.live, leader.group.liveBytes, leader.group.miscountedAt], [0, 0, 0]);
 });
 
-test('a log with wrong settlements of release 0.2.0 is replayed, and messages sent later arrive', () => {
+test('a log with wrong settlements of release 0.2.0 is replayed, and messages sent later arrive', async () => {
   const wrong = fc.array(
     fc.tuple(upTo(8), upTo(4), fc.constantFrom('ack', 'ack', 'nack', 'reject')),
     { maxLength: 4 },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(steps, steps, queueOptions, wrong, (before, after, options, requests) => {
       const { old, leader } = twoHistories(before, after, options);
       for (const [first, count, kind] of requests) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { LeaseGrant } from '../../dispatch/leases/lease.ts';
@@ -275,8 +275,8 @@ const deeds: readonly Deed[] = [
   (leader) => leader.pass(400),
 ];
 
-test('a checkpoint preserves handed-over and adopted leases', () => {
-  fc.assert(
+test('a checkpoint preserves handed-over and adopted leases', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.nat(deeds.length - 1), { maxLength: 40 }), (chosen) => {
       const leader = new OneQueueLeader();
       for (const index of chosen) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../../proto/limits.ts';
@@ -507,8 +507,8 @@ function checkLaw({ group: one }: SeekingLeader): void {
   assert.is(one.accepted, one.live + one.dead.count + one.acked + one.expired + one.droppedTotal);
 }
 
-test('after any history, a seek ends all earlier messages and delivers each later one once', () => {
-  fc.assert(
+test('after any history, a seek ends all earlier messages and delivers each later one once', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 120, size: 'max' }), fc.nat(11), (steps, position) => {
       const leader = withMessages(3);
       const held: LeaseGrant[] = [];
@@ -546,7 +546,7 @@ test('after any history, a seek ends all earlier messages and delivers each late
         rest.map((message) => message.offset),
       );
     }),
-    { numRuns: 100, includeErrorInReport: true },
+    { numRuns: 100 },
   );
 });
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { ProducerIdentity, PublishOutcome } from '../input-and-effect-types.ts';
@@ -117,7 +117,7 @@ test('a producer whose first request was lost must restart at sequence 0', () =>
   assert.equal(duplicates(leader), [false, false]);
 });
 
-test('a retrying producer has each message in the log once, in order, at the offset of its receipt', () => {
+test('a retrying producer has each message in the log once, in order, at the offset of its receipt', async () => {
   const way = fc.constantFrom(producer, oneShot);
   const fates = fc.array(
     fc.record({
@@ -125,7 +125,7 @@ test('a retrying producer has each message in the log once, in order, at the off
       kept: fc.array(fc.nat(5), { maxLength: 3 }),
     }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(way, fates, (by, requests) => {
       const leader = new OneQueueLeader();
       const reported: number[] = [];

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../../proto/limits.ts';
@@ -397,7 +397,7 @@ const steps: ((leader: OneQueueLeader, n: number) => unknown)[] = [
   (leader, n) => leader.failOver(n % 3),
 ];
 
-test('under any mix of uncommitted work, only the first holder of an id runs, and the queue drains', () => {
+test('under any mix of uncommitted work, only the first holder of an id runs, and the queue drains', async () => {
   const options = fc.constantFrom<Options>(
     {},
     { ordered: 'key' },
@@ -437,7 +437,7 @@ test('under any mix of uncommitted work, only the first holder of an id runs, an
     assert.is(leader.group.dropped[2], replacements);
     leader.restart();
   });
-  fc.assert(check, { numRuns: 150 });
+  await fc.assert(check, { numRuns: 150 });
 });
 
 test.run();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type {
@@ -74,7 +74,7 @@ function plainFields({
 
 const defined = (fields: object) => JSON.parse(JSON.stringify(fields));
 
-test('deliveries read as JSON.stringify would have written them', () => {
+test('deliveries read as JSON.stringify would have written them', async () => {
   const delivery: fc.Arbitrary<Delivery> = fc
     .tuple(
       message,
@@ -85,7 +85,7 @@ test('deliveries read as JSON.stringify would have written them', () => {
       }),
     )
     .map(([fields, lease]) => ({ ...fields, ...lease }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(delivery, { maxLength: 5 }), (deliveries) => {
       const messages = deliveries.map((one) => ({
         ...plainFields(one),
@@ -98,7 +98,7 @@ test('deliveries read as JSON.stringify would have written them', () => {
   );
 });
 
-test('a page of browsed messages matches JSON.stringify, with and without optional fields', () => {
+test('a page of browsed messages matches JSON.stringify, with and without optional fields', async () => {
   const state = fc.constantFrom(
     'ready' as const,
     'leased' as const,
@@ -119,7 +119,7 @@ test('a page of browsed messages matches JSON.stringify, with and without option
   const browsed: fc.Arbitrary<BrowsedMessage> = fc
     .tuple(message, rest, texts)
     .map(([fields, more, words]) => ({ ...fields, ...more, ...words }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(browsed, { maxLength: 4 }), optional(text), (items, cursor) => {
       const messages = items.map(
         ({ state, attempts, dueAt, leaseUntil, consumer, reason, error, ...one }) => ({
@@ -141,7 +141,7 @@ test('a page of browsed messages matches JSON.stringify, with and without option
   );
 });
 
-test('a message status matches JSON.stringify', () => {
+test('a message status matches JSON.stringify', async () => {
   const group = fc.record({
     kind: fc.constant('queue' as const),
     name: text,
@@ -152,7 +152,7 @@ test('a message status matches JSON.stringify', () => {
   const status: fc.Arbitrary<MessageStatus> = fc
     .tuple(message, fc.array(group, { maxLength: 2 }))
     .map(([fields, groups]) => ({ ...fields, groups }));
-  fc.assert(
+  await fc.assert(
     fc.property(status, (one) => {
       const expected = defined({ ...plainFields(one), groups: one.groups });
       assert.equal(JSON.parse(messageStatusJson(one).toString()), expected);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { findValues } from '../../../../proto/shared/text/json/json-scan.ts';
@@ -23,9 +23,9 @@ async function judge(text: string): Promise<readonly [whole: boolean, inParts: b
   ];
 }
 
-test('parsing in parts accepts exactly the texts that parse as a whole', () =>
-  fc.assert(
-    fc.asyncProperty(
+test('parsing in parts accepts exactly the texts that parse as a whole', async () =>
+  await fc.assert(
+    fc.property(
       fc.array(fc.json({ maxDepth: 2 }), { minLength: 1, maxLength: 4 }),
       fc.nat(),
       fc.constantFrom('', '"', ',', '}', ']', '0', '.5', '-', 'null', ' ', '\\', ':'),

@@ -1,5 +1,5 @@
 import type { AddressInfo } from 'node:net';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import {
@@ -9,7 +9,7 @@ import {
 } from '../../../test/rig/http/with-broker-edge.ts';
 import { jsonText, onOneLine } from '../../../test/rig/samples/json-text-arbitrary.ts';
 
-const texts = fc.sample(jsonText, 200);
+const texts = await fc.sample(jsonText, { numRuns: 200 });
 const bodyOf = (space: string) =>
   `{"messages":[${texts.map((text) => `{"payload":${space}${text}${space},"key":"k"}`).join()}]}`;
 

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { request } from 'node:http';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type FrameHead, frameKinds } from '../../../../proto/calls/call-frames.ts';
@@ -198,7 +198,7 @@ test('bodies with random damage give the same response by REST and as a frame', 
       ['settle', '{"ack":["a"],"nack":[{"lease":"b","delayMs":1}]}'],
     ];
     const damages = fc.tuple(fc.constantFrom(...valid), fc.nat(), fc.nat(255));
-    for (const [[kind, text], at, byte] of fc.sample(damages, { seed: 45, numRuns: 200 })) {
+    for (const [[kind, text], at, byte] of await fc.sample(damages, { seed: 45, numRuns: 200 })) {
       await compare(
         kind,
         { queue: 'q' },
@@ -214,7 +214,7 @@ test('random messages get a response or close their socket, and the node goes on
       .tuple(fc.nat(21), fc.nat(255))
       .map(([at, byte]) => Buffer.from(valid).fill(byte, at, at + 1));
     const outcomes = new Set<unknown>();
-    for (const message of fc.sample(fc.oneof(damaged, fc.uint8Array()), {
+    for (const message of await fc.sample(fc.oneof(damaged, fc.uint8Array()), {
       seed: 45,
       numRuns: 100,
     })) {

@@ -55,7 +55,7 @@ async function openDevices(cell: Cell, filterOf: (name: string) => string, isPri
   };
   let devices = await connectBoth();
   const countsOfSubscriber = () => user.clients.info('ana', `${name}-subscriber`);
-  const useNewToken = async () => {
+  const connectWithNewToken = async () => {
     if (devices.publisher.options.username !== cell.stage.user) {
       devices = await connectBoth();
     }
@@ -94,8 +94,8 @@ async function openDevices(cell: Cell, filterOf: (name: string) => string, isPri
         async () => (await countsOfSubscriber()).inFlight === roundSize,
       ),
     letGo: async () => gate.resolve(),
-    deploy: useNewToken,
-    renew: useNewToken,
+    deploy: connectWithNewToken,
+    renew: connectWithNewToken,
   };
   return { name, clients };
 }

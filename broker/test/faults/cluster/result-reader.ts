@@ -33,7 +33,7 @@ export class ResultReader {
   async end(): Promise<void> {
     this.#isEnding = true;
     await this.#running;
-    for (const ids = [...this.#asked]; ids.length > 0; ) {
+    for (const ids = [...this.#asked]; ids.length > 0;) {
       this.#record((await this.#client.insist(askFor(ids.splice(0, idsPerCall), 30_000))).body);
     }
   }

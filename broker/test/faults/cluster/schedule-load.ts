@@ -35,7 +35,7 @@ export async function endSchedule(client: ClusterClient): Promise<ScheduleOutcom
     return schedule.paused && !schedule.pending && schedule;
   });
   const runs: Run[] = [];
-  for (let query = ''; ; ) {
+  for (let query = ''; ;) {
     const { messages, cursor } = await call(client, 'GET', queuePaths.messages(name) + query);
     for (const { id, headers, publishedAt } of messages) {
       runs.push({

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /**
  * Any Unicode character, as the `unit` of `fc.string`. The built-in unit `binary` first builds a

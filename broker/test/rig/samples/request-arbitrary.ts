@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { anyCharacter } from './any-character.ts';
 
 /** The subset of JSON Schema that the OpenAPI document uses. */

@@ -13,15 +13,7 @@ import { GroupOperations } from './group-operations.ts';
 import { deadTargets } from './send-targets.ts';
 
 type Chore =
-  | 'create'
-  | 'remove'
-  | 'update'
-  | 'purge'
-  | 'redrive'
-  | 'delete'
-  | 'browse'
-  | 'look'
-  | 'list';
+  'create' | 'remove' | 'update' | 'purge' | 'redrive' | 'delete' | 'browse' | 'look' | 'list';
 
 export interface AdministratorHabits extends Habits {
   readonly chores: Readonly<Record<Chore, number>>;

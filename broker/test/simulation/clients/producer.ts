@@ -122,7 +122,7 @@ export class Producer implements Participant {
     if (isOneOfMany) {
       await sleepRandomly(this.#world, this.#random, this.#habits.maxDelayMs);
     }
-    for (let wasLost = false; ; ) {
+    for (let wasLost = false; ;) {
       const identity = isOneOfMany
         ? { ...request.identity, decidedBelow: decidedBelow(open) }
         : request.identity;

@@ -54,7 +54,7 @@ export class Survivor {
   /** Receives all messages of an idle cluster, and reports the new ones that never came. */
   async drain(): Promise<void> {
     const missing = () => this.#safeMessages().filter(([, { text }]) => !this.#arrived.has(text));
-    for (let emptyReceives = 0; emptyReceives < 30 && missing().length > 0; ) {
+    for (let emptyReceives = 0; emptyReceives < 30 && missing().length > 0;) {
       const ack = (await this.#receive()).map(({ lease }) => lease);
       await this.#settle({ ...noLeases, ack });
       emptyReceives = ack.length === 0 ? emptyReceives + 1 : 0;

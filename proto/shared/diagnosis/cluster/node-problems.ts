@@ -7,12 +7,7 @@
 import { joinWords } from '../../text/join-words.ts';
 
 export type ProblemKind =
-  | 'store_hung'
-  | 'node_pauses'
-  | 'link_flaps'
-  | 'store_slow'
-  | 'clock_wrong'
-  | 'clocks_differ';
+  'store_hung' | 'node_pauses' | 'link_flaps' | 'store_slow' | 'clock_wrong' | 'clocks_differ';
 
 /**
  * A problem that a node has found in itself, or in one of its links. Each kind has its own metrics.

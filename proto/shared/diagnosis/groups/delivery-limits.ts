@@ -7,13 +7,7 @@ import { isBacklog } from './lateness.ts';
 
 /** A limit of delivery. It is `workers` if delivery would serve a further consumer. */
 export type DeliveryLimit =
-  | 'pause'
-  | 'hold'
-  | 'rate'
-  | 'maxLeased'
-  | 'maxLeasedPerKey'
-  | 'keyOrder'
-  | 'workers';
+  'pause' | 'hold' | 'rate' | 'maxLeased' | 'maxLeasedPerKey' | 'keyOrder' | 'workers';
 
 /** The symptoms of a group's limit, and of holds and failed messages that keep back single keys. */
 export interface LimitSymptoms {

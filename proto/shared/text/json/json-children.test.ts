@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { runAllSteps } from '../../stepwise-work.ts';
@@ -11,9 +11,9 @@ const parsedChildren = (text: string, max: number) =>
     JSON.parse(`${Buffer.from(value)}`),
   ]);
 
-test('the children are the first fields or items that JSON.parse finds', () => {
+test('the children are the first fields or items that JSON.parse finds', async () => {
   const parent = fc.oneof(fc.array(fc.jsonValue()), fc.dictionary(fc.string(), fc.jsonValue()));
-  fc.assert(
+  await fc.assert(
     fc.property(parent, fc.nat(2), fc.nat(6), (value, indent, max) => {
       const text = JSON.stringify(value, undefined, indent);
       const entries = Object.entries(JSON.parse(text)).slice(0, max);

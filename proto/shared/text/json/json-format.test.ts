@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { jsonText } from '../../../../broker/test/rig/samples/json-text-arbitrary.ts';
@@ -6,8 +6,8 @@ import { compactJson, parseWithBigints, prettyJson } from './json-format.ts';
 
 const order = '{"id":1,"lines":[{"sku":"a","tags":[]},{"sku":"b"}],"ship":{"to":{"city":"Cusco"}}}';
 
-test('JSON is spread over lines as JSON.stringify does it', () => {
-  fc.assert(
+test('JSON is spread over lines as JSON.stringify does it', async () => {
+  await fc.assert(
     fc.property(fc.json(), (json) => {
       assert.is(prettyJson(json), JSON.stringify(JSON.parse(json), undefined, 2));
       assert.is(compactJson(prettyJson(json)), JSON.stringify(JSON.parse(json)));
@@ -15,12 +15,12 @@ test('JSON is spread over lines as JSON.stringify does it', () => {
   );
 });
 
-test('only white space changes: digits, escapes and repeated names stay', () => {
+test('only white space changes: digits, escapes and repeated names stay', async () => {
   assert.is(
     prettyJson('{"id":1688888483063664642, "id":1.10,"a":"\\u0061 /"}'),
     '{\n  "id": 1688888483063664642,\n  "id": 1.10,\n  "a": "\\u0061 /"\n}',
   );
-  fc.assert(
+  await fc.assert(
     fc.property(jsonText, (json) => assert.is(compactJson(prettyJson(json)), compactJson(json))),
   );
 });

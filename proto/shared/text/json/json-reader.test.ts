@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { jsonText } from '../../../../broker/test/rig/samples/json-text-arbitrary.ts';
@@ -16,7 +16,7 @@ function check(text: string): void {
   assert.is(runAllSteps(isJsonInSteps(bytes)), isParsed, JSON.stringify(text));
 }
 
-test('the reader accepts the texts that JSON.parse accepts, and no others', () => {
+test('the reader accepts the texts that JSON.parse accepts, and no others', async () => {
   const part = fc.constantFrom(
     ...'[]{},:"\\ \n\u0001-+.eE01u',
     '"a"',
@@ -30,7 +30,10 @@ test('the reader accepts the texts that JSON.parse accepts, and no others', () =
     return text.slice(0, at) + other + text.slice(at + 1);
   });
   const texts = fc.oneof(jsonText, damaged, fc.string({ unit: part, maxLength: 6 }));
-  fc.assert(fc.property(texts, check), { seed: Number(process.env.SEED ?? 1), numRuns: 3_000 });
+  await fc.assert(fc.property(texts, check), {
+    seed: Number(process.env.SEED ?? 1),
+    numRuns: 3_000,
+  });
   for (const text of ['[1,]', '{"a":1,}', '[1}', '01', '1.', '1e', '1 2', '[]]', '\ufeff1']) {
     check(text);
   }

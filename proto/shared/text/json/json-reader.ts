@@ -204,7 +204,7 @@ export function* isJsonInSteps(json: Uint8Array): Steps<boolean> {
 export function compactBeginning(json: Uint8Array, bytesMax: number): Uint8Array {
   const kept: number[] = [];
   let depth = 0;
-  for (let at = 0; at < json.length && kept.length < bytesMax; ) {
+  for (let at = 0; at < json.length && kept.length < bytesMax;) {
     const byte = json[at]!;
     const until = Math.min(json.length, at + bytesMax - kept.length);
     const end = byte === quoteByte ? endOfCharacters(json, at + 1, until) + 1 : at + 1;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { anyCharacter } from '../../../../broker/test/rig/samples/any-character.ts';
@@ -25,9 +25,9 @@ const values = fc.letrec((tie) => ({
   ),
 })).value;
 
-test('lists and objects count as depth, brackets and quotes in strings do not', () => {
+test('lists and objects count as depth, brackets and quotes in strings do not', async () => {
   const depthMax = 20;
-  fc.assert(
+  await fc.assert(
     fc.property(values, fc.integer({ min: depthMax - 5, max: depthMax }), (value, around) => {
       const json = `${'['.repeat(around)}${JSON.stringify(value)}${']'.repeat(around)}`;
       assert.is(
@@ -50,13 +50,13 @@ const payloadsIn = (json: string) =>
     (span) => span && Buffer.from(json).toString('utf8', span.start, span.end),
   );
 
-test('every value at a path is found with its own text, whatever stands around it', () => {
+test('every value at a path is found with its own text, whatever stands around it', async () => {
   const message = fc.record(
     { before: values, payload: values, after: values },
     { requiredKeys: [] },
   );
   const space = fc.constantFrom('', ' ', '\r\n\t');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(message, { maxLength: 4 }), values, space, (messages, other, gap) => {
       const texts = messages.map(({ payload }) =>
         payload === undefined ? undefined : JSON.stringify(payload),

@@ -35,7 +35,7 @@ const shortString = 24;
 function endOfString(json: Uint8Array, start: number): number {
   // The bytes after an escaped quote go through the loop again, because a call of `indexOf` for
   // each quote is slow.
-  for (let at = start; ; ) {
+  for (let at = start; ;) {
     for (const far = at + shortString; at < far; at++) {
       if (json[at] === quote) {
         return at;
@@ -121,7 +121,7 @@ function endOfWord(json: Uint8Array, start: number): number {
  * each string, number or word as a whole.
  */
 export function* jsonTokensOf(json: Uint8Array): Generator<string, void, undefined> {
-  for (let at = afterSpace(json, 0); at < json.length; ) {
+  for (let at = afterSpace(json, 0); at < json.length;) {
     const end = endOfToken(json, at);
     yield decodeUtf8(json, at, end);
     at = afterSpace(json, end);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { nameMatcher } from './name-matcher.ts';
@@ -12,8 +12,8 @@ const way = fc
   )
   .map(([begin, pieces, end]) => begin + pieces.join('.*') + end);
 
-test('an expression finds what the regular expression finds', () => {
-  fc.assert(
+test('an expression finds what the regular expression finds', async () => {
+  await fc.assert(
     fc.property(
       fc.array(way, { minLength: 1, maxLength: 3 }).map((ways) => ways.join('|')),
       fc.string({ unit: fc.constantFrom('a', 'B', 'c'), maxLength: 9 }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { parseSearch } from '../../../../broker/core/search/parse-search.ts';
@@ -68,7 +68,7 @@ test('exact. is written only where the plain field cannot express a name or a va
   assert.is(searchTerm('address', 'a/b'), 'address:a/b');
 });
 
-test('a json term finds its own value and no other, and an older release refuses it', () => {
+test('a json term finds its own value and no other, and an older release refuses it', async () => {
   const property = fc.property(oddText, oddText, oddText, (name, value, other) => {
     const term = searchTerm({ json: ['in', name] }, JSON.stringify(value))!;
     assert.match(term, fieldOfOldRelease);
@@ -77,7 +77,7 @@ test('a json term finds its own value and no other, and an older release refuses
     assert.is(finds(term, jsonMessage({ in: { [name]: other } })), other === value, term);
     assert.is(finds(term, jsonMessage({ in: { [other]: value } })), other === name, term);
   });
-  fc.assert(property, { seed: Number(process.env.SEED ?? 1), numRuns: 1_000 });
+  await fc.assert(property, { seed: Number(process.env.SEED ?? 1), numRuns: 1_000 });
 });
 
 test('other ways to write a field lead to its json term', () => {

@@ -27,7 +27,7 @@ const termPattern = /(!?)(?:([a-z]+(?:\.[^\s:"]*)?):)?(?:"((?:[^"\\]|\\.)*)"(?!\
 /** Splits a search into its terms. The list ends at the first term without a value. */
 export function termsOf(search: string): ParsedTerm[] {
   const terms: ParsedTerm[] = [];
-  for (let at = search.search(/\S/); at >= 0; ) {
+  for (let at = search.search(/\S/); at >= 0;) {
     termPattern.lastIndex = at;
     const [text, negation, field, quoted, plain] = termPattern.exec(search)!;
     const value = quoted === undefined ? plain : unquote(quoted, field);

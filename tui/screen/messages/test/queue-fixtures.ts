@@ -31,7 +31,7 @@ export async function givenDeadLetters(
   messages: readonly OutgoingMessage[],
 ): Promise<void> {
   await givenQueue(client, messages);
-  for (let done = 0; done < messages.length; ) {
+  for (let done = 0; done < messages.length;) {
     const batch = await client.messages.receive('orders', { max: 100 });
     const reject = batch.map(({ lease }) => ({
       lease,

@@ -79,6 +79,13 @@ const smallUndici = {
 };
 
 /**
+ * Returns the code that loads one of Node's own modules. It goes through `globalThis`, because a
+ * library may import `node:process` under the name `process`.
+ * @param {string} module The module's name, in quotes.
+ */
+const loadingCode = (module) => `globalThis.process.getBuiltinModule(${module})`;
+
+/**
  * Turns imports of Node's own modules into calls, on the same lines. An import reads every export
  * of the module, and so loads all that Node would load on demand: `node:http` even loads `fetch`.
  * @param {string} text
@@ -88,7 +95,7 @@ function withLazyBuiltins(text) {
     /^import (?:\{([^}]*)\}|(?:\* as )?([\w$]+)) from ("node:[\w/]+");$/gm,
     (_, names, whole, module) => {
       const target = whole ?? `{${names.replaceAll(' as ', ': ')}}`;
-      return `const ${target} = process.getBuiltinModule(${module});`;
+      return `const ${target} = ${loadingCode(module)};`;
     },
   );
 }
@@ -163,7 +170,7 @@ async function bundle() {
     plugins: [ownPaths, smallUndici],
     // CommonJS libraries need `require` for Node's own modules.
     banner: {
-      js: "const require = process.getBuiltinModule('node:module').createRequire(import.meta.url);",
+      js: `const require = ${loadingCode('"node:module"')}.createRequire(import.meta.url);`,
     },
     sourcemap: 'external',
     sourcesContent: false,

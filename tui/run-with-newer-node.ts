@@ -24,7 +24,7 @@ export function runWithNewerNode(): void {
   if (node === undefined) {
     const problem = isSupportedNodejs
       ? 'Chasqui needs a Node with full ICU, which your system may offer as the package nodejs-full-i18n.'
-      : `Chasqui needs Node 24.7 or newer; this is ${process.versions.node}.`;
+      : `Chasqui needs Node 26 or newer; this is ${process.versions.node}.`;
     process.stderr.write(`chasqui: ${problem} ${howToGetNode()} (failure)\n`);
     process.exitCode = 1;
     return;

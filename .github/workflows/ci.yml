@@ -17,8 +17,8 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 40
     container:
-      # The tests install Debian 12's packages as root. Some tests need an old Node; the project downloads the new one.
-      image: node:20-bookworm
+      # The tests install Debian 12's packages as root.
+      image: node:26-bookworm
       # --privileged: tests create network namespaces and mount disks. --init: tests wait for orphaned processes to end.
       options: --privileged --init --shm-size=1g
     env:
@@ -43,6 +43,6 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 20
+          node-version: 26
       - name: Run the quick tests. With CI=true, those that need Linux would count as failures
         run: env -u CI npm test

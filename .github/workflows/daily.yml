@@ -38,8 +38,8 @@ jobs:
           - load
           - cluster
     container:
-      # The tests install Debian 12's packages as root. Some tests need an old Node; the project downloads the new one.
-      image: node:20-bookworm
+      # The tests install Debian 12's packages as root.
+      image: node:26-bookworm
       # --privileged: tests create network namespaces and mount disks. --init: tests wait for orphaned processes to end.
       options: --privileged --init --shm-size=1g
     env:
@@ -64,8 +64,8 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     container:
-      # The tests install Debian 12's packages as root. Some tests need an old Node; the project downloads the new one.
-      image: node:20-bookworm
+      # The tests install Debian 12's packages as root.
+      image: node:26-bookworm
       # --privileged: tests create network namespaces and mount disks. --init: tests wait for orphaned processes to end.
       options: --privileged --init --shm-size=1g
     env:

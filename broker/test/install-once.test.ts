@@ -65,7 +65,7 @@ test('Windows, and an old Node on a platform without a download, are refused fir
     const onOldNode = installOn(directory, { arch: 'arm', versions: { node: '20.18.1' } });
     assert.match(
       onOldNode.stderr,
-      /^chasqui: Node 20.18.1 is too old, .*-arm: install Node 24.7 or newer.\n$/,
+      /^chasqui: Node 20.18.1 is too old, .*-arm: install Node 26 or newer.\n$/,
     );
     assert.equal([onWindows.status, onOldNode.status], [1, 1]);
   }));

@@ -62,7 +62,7 @@ function thisMachine() {
 const isAtLeast = (version, oldest) => version.localeCompare(oldest, 'en', { numeric: true }) >= 0;
 
 /** @param {string} node */
-const isNewEnough = (node) => isAtLeast(node, '24.7');
+const isNewEnough = (node) => isAtLeast(node, '26');
 
 /**
  * Whether the machine's own Node does not fit, and another can be downloaded.
@@ -83,7 +83,7 @@ function exitUnlessSupported({ platform, node }) {
   console.error(
     isWindows
       ? 'chasqui: Chasqui does not run on Windows itself: use WSL 2 or the container, as docs/install.md#windows describes.'
-      : `chasqui: Node ${node} is too old, and there is no download for ${platform}: install Node 24.7 or newer.`,
+      : `chasqui: Node ${node} is too old, and there is no download for ${platform}: install Node 26 or newer.`,
   );
   process.exit(1);
 }

@@ -129,7 +129,8 @@ function clientManifest(): object {
     ],
     license: manifest.license,
     type: 'module',
-    engines: manifest.engines,
+    // Programs of earlier releases run the SDK on Node 20, although the broker needs a newer one.
+    engines: { node: '>=20.18.1' },
     exports: {
       ...Object.fromEntries(entries.map(([entry, module]) => [entry, conditions(module)])),
       './package.json': './package.json',

@@ -6,7 +6,6 @@ import { promisify } from 'node:util';
 interface Manifest {
   readonly version: string;
   readonly license: string;
-  readonly engines: Readonly<Record<string, string>>;
   readonly exports: Readonly<Record<string, { readonly default: string }>>;
   readonly dependencies: Readonly<Record<string, string>>;
 }

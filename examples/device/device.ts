@@ -1,7 +1,7 @@
 /**
  * A freezer that publishes its temperature to `shop/freezer` over MQTT, once a second until Ctrl-C.
  * It reconnects after an outage, and takes no readings meanwhile. It writes its two packets by
- * hand, so that it runs on Node 20 with nothing to install. A real device uses an MQTT library.
+ * hand, so that it runs with nothing to install. A real device uses an MQTT library.
  * With `npm start` running:
  *
  *     ./chasqui topic create shop

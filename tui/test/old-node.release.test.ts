@@ -1,30 +1,16 @@
 import { execFile, spawnSync } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
+import { readFileSync } from 'node:fs';
 import { promisify } from 'node:util';
+import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { installNode } from '../../broker/test/release/release-rig.ts';
 import { processIsAlive } from '../../broker/test/rig/process-is-alive.ts';
 import { withTemporaryDirectory } from '../../broker/test/rig/temporary-directory.ts';
-import { testUnless } from '../../broker/test/rig/test-unless.ts';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { withNode } from '../client/test/with-node.ts';
 import { program, type Spawned, spawnChasqui } from '../commands/test/spawn-chasqui.ts';
 
-function findOldNode(): string | undefined {
-  const nodes = (process.env.PATH ?? '')
-    .split(delimiter)
-    .map((directory) => join(directory, 'node'));
-  return nodes.find((node) => existsSync(node) && majorOf(node) < 24);
-}
-
-function majorOf(node: string): number {
-  return Number(
-    spawnSync(node, ['-p', 'process.versions.node'], { encoding: 'utf8' }).stdout.split('.')[0],
-  );
-}
-
-const oldNode = findOldNode();
-const test = testUnless(oldNode === undefined ? 'no Node older than 24 is on the PATH' : undefined);
+const oldNode = await installNode('20.18.1');
 
 /** `serve` begun by the old Node, once it serves. */
 async function withServe(
@@ -34,7 +20,7 @@ async function withServe(
     const serve = spawnChasqui(
       ['serve', '--data', data, '--store', 'memory:', '--listen', 'http://127.0.0.1:0'],
       {
-        node: oldNode!,
+        node: oldNode,
       },
     );
     const nodePid = await waitUntil(
@@ -52,7 +38,7 @@ async function withServe(
 }
 
 test('an old Node hands over to the one in node_modules, with output, exit code and errors', () => {
-  const run = (...args: string[]) => spawnSync(oldNode!, [program, ...args], { encoding: 'utf8' });
+  const run = (...args: string[]) => spawnSync(oldNode, [program, ...args], { encoding: 'utf8' });
   assert.match(run('--version').stdout, /^\d+\.\d+\.\d+\n$/);
   const failed = run('queue', 'create');
   assert.is(failed.status, 2);
@@ -67,14 +53,14 @@ test('a node that an old Node hands over has the settings of a node', () =>
 
 test('without a newer one it names the version and the command that helps', () => {
   const env = { ...process.env, CHASQUI_SECOND_NODE: '1' };
-  const { status, stderr, stdout } = spawnSync(oldNode!, [program, 'up'], {
+  const { status, stderr, stdout } = spawnSync(oldNode, [program, 'up'], {
     encoding: 'utf8',
     env,
   });
   assert.is(status, 1);
   assert.match(
     stderr,
-    /^chasqui: Chasqui needs Node 24\.7 or newer; this is [\d.]+\. Run npm start in \/.*\(failure\)\n$/,
+    /^chasqui: Chasqui needs Node 26 or newer; this is [\d.]+\. Run npm start in \/.*\(failure\)\n$/,
   );
   assert.is(stdout, '');
 });
@@ -114,7 +100,7 @@ const oldProgram = `
 test('programs with the SDK run in the old Node itself', () =>
   withNode(async ({ url, tokenOf }) => {
     const env = { ...process.env, CHASQUI_URL: url, CHASQUI_TOKEN: await tokenOf('ann') };
-    const run = promisify(execFile)(oldNode!, ['--input-type=module', '--eval', oldProgram], {
+    const run = promisify(execFile)(oldNode, ['--input-type=module', '--eval', oldProgram], {
       env,
     });
     assert.equal(JSON.parse((await run).stdout), { seen: [0, 1, 2], acked: 2, dead: 1 });

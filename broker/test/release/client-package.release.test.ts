@@ -14,7 +14,7 @@ import { installNode, npmInstall, run, userEnv } from './release-rig.ts';
 const project = await newProject('project', tarball);
 
 test('a producer and a worker run on older versions of Node', async () => {
-  const versions = isFullMatrix ? ['20.18.1', '20', '22', '24'] : ['20.18.1'];
+  const versions = isFullMatrix ? ['20.18.1', '20', '22', '24', '26'] : ['20.18.1'];
   await assertProgramsRun(project, await Promise.all(versions.map(installNode)));
 });
 

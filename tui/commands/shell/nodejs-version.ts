@@ -1,6 +1,5 @@
-const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
 /** Whether this Node.js can run the broker and the commands. */
-export const isSupportedNodejs = major > 24 || (major === 24 && minor >= 7);
+export const isSupportedNodejs = Number.parseInt(process.versions.node, 10) >= 26;
 
 /**
  * Whether this Node.js has ICU's data only for English. It then crashes in `Intl.Segmenter`, which

@@ -113,6 +113,16 @@ test('no script of the package starts npm, whose Node an installation may delete
   );
 });
 
+test('the lock file keeps npm from running node-gyp for SQLite, which comes compiled', () => {
+  const { packages } = JSON.parse(readFileSync('package-lock.json', 'utf8'));
+
+  assert.is(
+    packages['node_modules/better-sqlite3'].gypfile,
+    false,
+    'npm drops this field when it writes the lock file. Put `"gypfile": false` back into the entry of better-sqlite3.',
+  );
+});
+
 test('a checkout with the settings of Git for Windows keeps the line ends of the launcher', () =>
   withTemporaryDirectory(async (directory) => {
     // The test makes its own repository, because a download of the source has none.

@@ -46,7 +46,7 @@ const showProgress = (text) =>
 
 async function installEverything() {
   say('installing all dependencies, with the tools for tests (once) …');
-  // With scripts, npm 10 would run node-gyp for SQLite, which needs Python and make.
+  // No library needs its install script, and the script of `node` verifies no checksum.
   await withRetry(() => runNpm(['ci', '--include=dev', '--ignore-scripts'], { signal, stdout: 2 }));
   if (platform in nodePackages) {
     await downloadNode('node_modules/node', platform, signal);

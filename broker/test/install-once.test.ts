@@ -123,6 +123,16 @@ test('the lock file keeps npm from running node-gyp for SQLite, which comes comp
   );
 });
 
+test('each peer dependency of a bundled library is in package.json, or npm would not pack it', () => {
+  const { packages } = JSON.parse(readFileSync('package-lock.json', 'utf8'));
+
+  const peers = Object.keys(packages).filter(
+    (path) => packages[path].inBundle && packages[path].peer,
+  );
+
+  assert.equal(peers, []);
+});
+
 test('a checkout with the settings of Git for Windows keeps the line ends of the launcher', () =>
   withTemporaryDirectory(async (directory) => {
     // The test makes its own repository, because a download of the source has none.

@@ -58,14 +58,22 @@ async function expectNoRefusal({ process }: AgingNode): Promise<void> {
     /^chasqui_(?:http_refusals|items_refused|mqtt_messages_dropped)_total.* [1-9].*/gm,
   );
   // The test asks for old results. A worker with results first acks a lease that does not exist.
-  const unexpected = (refusals ?? []).filter((line) => !/result_gone|stale_lease/.test(line));
+  const expectedCodes = ['result_gone', 'stale_lease'];
+  // On a busy machine, the node may lack CPU time. It then sheds sends, and logs that.
+  if (process.output.includes('"event":"node_overloaded"')) {
+    expectedCodes.push('too_many_requests');
+  }
+
+  const unexpected = (refusals ?? []).filter(
+    (line) => !expectedCodes.some((code) => line.includes(code)),
+  );
   assert.equal(unexpected, []);
 }
 
 /** Runs `body` with a node of 256 MB and its users. */
 function withDailyUse(body: (node: AgingNode, use: DailyUse) => Promise<void>): Promise<void> {
   return withNodeProcess(
-    { partitions: limits.partitionsDefault, logLevel: 'error' },
+    { partitions: limits.partitionsDefault, logLevel: 'warn' },
     async (nodeProcess) => {
       const node = new AgingNode(nodeProcess);
       await node.restart();

@@ -79,7 +79,7 @@ export const targetKilled: Fault = refilling(async (storm, random, node) => {
     await storm.hold(random.between(0, 12_000));
   }
   node.start();
-  await cancelDrain(storm, node);
+  await setDraining(storm, node, false);
 });
 
 /**
@@ -99,7 +99,7 @@ function refilling(work: (storm: Storm, random: Random, node: ServedNode) => Pro
       node.start();
 
       await storm.hold(random.between(0, 8 * keepMovedReplicasMs));
-      await cancelDrain(storm, node);
+      await setDraining(storm, node, false);
       await work(storm, random, node);
     });
     return true;
@@ -205,31 +205,25 @@ async function drainBriefly(storm: Storm, node: ServedNode): Promise<void> {
   );
 }
 
-/** Cancels the drain of a node, unless the node was removed. */
-async function cancelDrain({ cluster }: Storm, node: ServedNode): Promise<void> {
-  while (cluster.nodes.includes(node) && !(await cluster.client.setDraining(node.name, false))) {
+/** Starts or cancels the drain of a node. Repeats until that succeeds, or the node is removed. */
+async function setDraining({ cluster }: Storm, node: ServedNode, isOn: boolean): Promise<void> {
+  while (cluster.nodes.includes(node) && !(await cluster.client.setDraining(node.name, isOn))) {
     await sleep(againMs);
   }
 }
 
-/**
- * Drains a node while `work` runs, then cancels the drain unless the node was removed. Cancels even
- * after a failed drain request, which may have taken effect.
- */
+/** Drains a node while `work` runs, then cancels the drain unless the node was removed. */
 async function draining(
   storm: Storm,
   node: ServedNode,
   detail: string,
   work: () => Promise<void>,
 ): Promise<boolean> {
-  const { client } = storm.cluster;
   await storm.holding([node], async () => {
-    const isDraining = await client.setDraining(node.name, true);
-    if (isDraining) {
-      storm.strike('node drained', detail, storm.map.ledBy(node.name));
-      await work();
-    }
-    await cancelDrain(storm, node);
+    await setDraining(storm, node, true);
+    storm.strike('node drained', detail, storm.map.ledBy(node.name));
+    await work();
+    await setDraining(storm, node, false);
   });
   return true;
 }

@@ -62,7 +62,7 @@ function thisMachine() {
 const isAtLeast = (version, oldest) => version.localeCompare(oldest, 'en', { numeric: true }) >= 0;
 
 /** @param {string} node */
-const isNewEnough = (node) => isAtLeast(node, '26');
+const isNewEnough = (node) => isAtLeast(node, '24.7');
 
 /**
  * Whether the machine's own Node does not fit, and another can be downloaded.

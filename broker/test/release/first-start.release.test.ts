@@ -86,8 +86,8 @@ if (isFullMatrix) {
 
   test('on the oldest Node that the broker supports, npm start downloads no other', async () => {
     const cwd = await startClone(
-      'clone-on-26',
-      `${dirname(await installNode('26.0.0'))}:${userEnv.PATH}`,
+      'clone-on-24',
+      `${dirname(await installNode('24.7.0'))}:${userEnv.PATH}`,
     );
     assert.not(existsSync(join(cwd, 'node_modules/node')));
   });

@@ -22,7 +22,7 @@ import {
 const systems = [
   { node: '20.18.1', npm: '10.8.2', isTooOld: true },
   { node: '22.12.0', npm: '10.9.0', isTooOld: true },
-  { node: '24.7.0', npm: '11.5.1', isTooOld: true },
+  { node: '24.7.0', npm: '11.5.1', isTooOld: false },
   { node: '26', npm: '11', isTooOld: false },
 ];
 type System = (typeof systems)[number];

@@ -1,5 +1,9 @@
-/** Whether this Node.js can run the broker and the commands. */
-export const isSupportedNodejs = Number.parseInt(process.versions.node, 10) >= 26;
+const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
+/**
+ * Whether this Node.js can run the broker and the commands. The project requires Node 26, but
+ * installations of earlier releases on Node 24.7 must keep working.
+ */
+export const isSupportedNodejs = major > 24 || (major === 24 && minor >= 7);
 
 /**
  * Whether this Node.js has ICU's data only for English. It then crashes in `Intl.Segmenter`, which

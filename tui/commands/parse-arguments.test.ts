@@ -175,6 +175,13 @@ test('a usage error is one sentence that names the option and the help command',
   }
 });
 
+test('an error about too many arguments repeats none of them, because one may be a password', () => {
+  assert.is(
+    refused('queue', 'send', 'orders', 'ana', 'top\nsecret.'),
+    "Too many arguments for 'send'. Expected 2 arguments but got 3; see chasqui queue send --help.",
+  );
+});
+
 test('help and version are printed when asked for; a missing verb is a usage error with help', () => {
   for (const [argv, exitCode, pattern] of [
     [['--help'], 0, /queue +Work with queues/],

@@ -390,7 +390,7 @@ function sentenceOf(
   names: readonly string[],
   flags: readonly string[],
 ): string {
-  const message = error.message
+  const message = withoutArguments(error)
     .replace(/^error: /, '')
     .replaceAll('\n', ' ')
     .replace(/\.$/, '');
@@ -402,6 +402,13 @@ function sentenceOf(
   const known = names.find((name) => name === typed || name === argv[0]);
   const noun = names.some((name) => name.startsWith(`${argv[0]} `)) ? `${argv[0]} ` : '';
   return `${said[0]!.toUpperCase()}${said.slice(1)}${hint}; see chasqui ${known === undefined ? noun : `${known} `}--help.`;
+}
+
+/** The message of an error, without Commander's list of the arguments. One may be a password. */
+function withoutArguments({ code, message }: CommanderError): string {
+  return code === 'commander.excessArguments'
+    ? message.replace(/(but got \d+): .*/s, '$1')
+    : message;
 }
 
 /** Suggests our option for an unknown one of another tool, in brackets. */

@@ -14,6 +14,7 @@ import type { ListenerContext } from '../listener.ts';
 import { acceptPackedBatches } from './bodies/packed-batch.ts';
 import {
   buildExactValidator,
+  ignoreContentTypeParameters,
   keepOnePayloadText,
   keepPayloadText,
   limitUploads,
@@ -144,6 +145,7 @@ export function createFastify(
   });
   app.server.maxConnections = limits.connectionsMax;
   pipelined.serializeReads(app, payerOf);
+  ignoreContentTypeParameters(app);
   limitUploads(app, router.memory.uploads, payerOf);
   limitResponses(app, router.memory.answers, payerOf);
   return app;

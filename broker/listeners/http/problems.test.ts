@@ -383,6 +383,15 @@ test('a valid request id is echoed, and an invalid one is replaced', () =>
     assert.match((await call('GET', '/nowhere')).headers['x-request-id'] ?? '', /^[0-9a-f-]{36}$/);
   }));
 
+test('a JSON body is read whatever parameters its Content-Type has, even malformed ones', () =>
+  withHttpEdge({}, async ({ call }) => {
+    for (const parameters of ['utf-8', 'charset = utf-8', 'charset=utf-8, application/json']) {
+      const headers = { 'content-type': `application/json; ${parameters}` };
+      const { body } = await call('POST', receive, text('{"max":"one"}', headers));
+      assert.is(body.issues?.[0].path, '/body/max', parameters);
+    }
+  }));
+
 test('a 401 says how to authenticate', () =>
   withHttpEdge({}, async ({ call }) => {
     assert.is(

@@ -60,6 +60,12 @@ sqsTest(
   },
 );
 
+sqsTest('a signed Content-Type may have a malformed parameter', async (node) => {
+  const headers = { 'content-type': 'application/x-www-form-urlencoded; utf-8' };
+  const response = await node.raw('Action=ListQueues', { headers });
+  assert.is(response.status, 200, response.text);
+});
+
 sqsTest('malformed and oversized bodies get an error of SQS', async (node) => {
   const responses = await Promise.all([
     ...[

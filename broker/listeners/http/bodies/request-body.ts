@@ -66,6 +66,20 @@ function announcedBytes({ headers, routeOptions }: FastifyRequest): number {
   return Number(headers['content-length'] ?? 0);
 }
 
+/**
+ * Removes the parameters of each request's Content-Type. No parser reads them, but Fastify refuses
+ * malformed ones, which many programs send: `application/json; utf-8`.
+ */
+export function ignoreContentTypeParameters(app: FastifyInstance): void {
+  app.addHook('preParsing', ({ headers }, _reply, _payload, done) => {
+    const type = headers['content-type'];
+    if (type?.includes(';')) {
+      headers['content-type'] = type.slice(0, type.indexOf(';'));
+    }
+    done();
+  });
+}
+
 /** Parses a request body. It may return a promise. */
 type ReadJson = (json: Buffer) => unknown;
 

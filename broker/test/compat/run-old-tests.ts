@@ -1,8 +1,8 @@
 // Runs a release's own tests of its SDK against today's node: `npm run old-tests [-- COMMIT]`.
 // The frozen contract compares only shapes. These tests also notice a change of behaviour.
 import { execFileSync } from 'node:child_process';
-import { chmodSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { chmodSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { importedFiles } from '../runner/list-imports.ts';
 import { listTestFiles, type TestFile } from '../runner/list-test-files.ts';
@@ -18,7 +18,7 @@ const nodeModule = 'dist/broker/main.js';
 const nodeStarters = [nodeModule, 'dist/broker/test/rig/with-node-process.js'];
 const limitMs = 1_800_000;
 
-/** Builds a commit in `root`, and replaces its node with today's. */
+/** Builds a commit in `root` with its own libraries, and replaces its node with today's. */
 function buildWithTodaysNode(commit: string, root: string): void {
   // Some tests run a command as another user.
   chmodSync(root, 0o755);
@@ -26,10 +26,10 @@ function buildWithTodaysNode(commit: string, root: string): void {
   const archive = join(root, 'source.tar');
   execFileSync('git', ['archive', '--output', archive, commit]);
   execFileSync('tar', ['-xf', archive, '-C', root]);
-  symlinkSync(resolve('node_modules'), join(root, 'node_modules'));
-  // A benchmark of 0.8.0 and older releases imports packages that are no longer installed.
-  writeFileSync(join(root, 'broker/removed-packages.d.ts'), "declare module '@nats-io/*';\n");
-  execFileSync(process.execPath, ['deploy/build/build.cjs'], { cwd: root, stdio: 'inherit' });
+
+  for (const script of ['deploy/build/install-once.cjs', 'deploy/build/build.cjs']) {
+    execFileSync(process.execPath, [script], { cwd: root, stdio: 'inherit' });
+  }
 
   // Today's bundle has its own protobufjs, whose message types the old modules cannot replace.
   const todaysNode = import.meta.resolve('../../../bundle/program/node.js');

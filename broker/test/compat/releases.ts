@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 
 /**
@@ -52,4 +52,13 @@ export function unpackRelease(commit: Commit): Release {
   }
   const dist = join(process.cwd(), unpacked, 'package', 'dist');
   return { dist, program: join(dist, 'tui', 'main.js'), featureLevel: featureLevels[commit] };
+}
+
+/** Writes the source of a commit from git into `directory`. */
+export function exportSource(commit: string, directory: string): void {
+  const archive = join(directory, 'source.tar');
+  mkdirSync(directory, { recursive: true });
+  execFileSync('git', ['archive', '--output', archive, commit]);
+  execFileSync('tar', ['-xf', archive, '-C', directory]);
+  rmSync(archive);
 }

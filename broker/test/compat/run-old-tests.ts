@@ -9,7 +9,7 @@ import { listTestFiles, type TestFile } from '../runner/list-test-files.ts';
 import { runTestFile } from '../runner/run-test-file.ts';
 import { describeResult } from '../runner/test-report.ts';
 import { differencesFile, differencesOf, judgeDifferences } from './old-test-differences.ts';
-import { newestRelease } from './releases.ts';
+import { exportSource, newestRelease } from './releases.ts';
 
 /** The tests of the SDK. Many of its calls are tested only through the commands that use them. */
 const sdkTests =
@@ -23,10 +23,7 @@ function buildWithTodaysNode(commit: string, root: string): void {
   // Some tests run a command as another user.
   chmodSync(root, 0o755);
 
-  const archive = join(root, 'source.tar');
-  execFileSync('git', ['archive', '--output', archive, commit]);
-  execFileSync('tar', ['-xf', archive, '-C', root]);
-
+  exportSource(commit, root);
   for (const script of ['deploy/build/install-once.cjs', 'deploy/build/build.cjs']) {
     execFileSync(process.execPath, [script], { cwd: root, stdio: 'inherit' });
   }

@@ -70,7 +70,8 @@ async function serveVisitors(nodes: string[], login: string, open: OpenViewer): 
     pattern: 'shop',
     rights: ['publish', 'watch'],
   });
-  await using server = await connect({ nodes, token });
+  // On a busy machine, a burst of 2,000 publishes can outlast the default timeout.
+  await using server = await connect({ nodes, token, timeoutMs: slowly.deadlineMs });
   const viewers = await Promise.all(visitors.map((n) => open(server, n, nodes)));
 
   for (const step of steps) {

@@ -148,7 +148,7 @@ const cluster: nodes.Cluster = {
     {
       name: 'node1',
       address: 'http://127.0.0.1:7470',
-      version: '0.9.0',
+      version: '0.10.0',
       startedAt: at('07:59:00'),
       live: true,
       draining: false,

@@ -18,6 +18,7 @@ import { subjectOfClients } from './router/diagnosis/client-causes.ts';
 import { NodeRouter } from './router/node-router.ts';
 import { persistCharts } from './runtime/charts/persist-charts.ts';
 import { openEventLog } from './runtime/events/event-file.ts';
+import { refuseLowPin } from './runtime/membership/refuse-old-releases.ts';
 import { NodeRuntime, type RuntimeOptions } from './runtime/node-runtime.ts';
 import { processCpuMs } from './runtime/queries/cpu-meter.ts';
 import { RecordsDistrusted } from './runtime/recovery/cluster-admission.ts';
@@ -174,6 +175,7 @@ async function assembleNode(
   storage: StorageAdapter | undefined,
   signal: AbortSignal | undefined,
 ) {
+  refuseLowPin(settings.maxFeatureLevel);
   const clock = new NodeClock(machineClock, settings.cluster !== undefined);
   const log = createLog(settings.node, settings.logLevel);
   const plugins = await loadPlugins(settings.plugins ?? []);
@@ -455,6 +457,9 @@ function waitingFor({ cluster, store }: NodeSettings, runtime: NodeRuntime): str
   const awaited = awaitedCatalogMembers(runtime);
   if (awaited.length > 0) {
     return awaitedMembersText(awaited);
+  }
+  if (runtime.awaitedPeers.length > 0) {
+    return `waiting for a response from ${runtime.awaitedPeers.join(', ')}, to raise the feature level; stop any node that cannot be reached`;
   }
   if (membership.clusterIdentity !== undefined) {
     return 'waiting for the catalog; if all its in-sync replicas are lost, run chasqui cluster recover';

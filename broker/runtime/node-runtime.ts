@@ -396,6 +396,16 @@ export class NodeRuntime {
     return this.#state === 'serving' ? undefined : `the node is ${this.#state}`;
   }
 
+  /** Whether the node is stopping, or has failed. */
+  get isEnding(): boolean {
+    return this.#state === 'stopping' || this.hasFailed;
+  }
+
+  /** The running nodes whose response a starting node needs to raise the feature level. */
+  get awaitedPeers(): readonly string[] {
+    return this.#startup.awaitedPeers;
+  }
+
   /** Whether the store has failed or an invariant is broken. The node then stops responding. */
   get hasFailed(): boolean {
     return this.#state === 'failed';

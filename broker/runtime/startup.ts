@@ -4,9 +4,15 @@ import type { ClusterIdentity } from '../core/catalog/catalog-contents.ts';
 import type { DefinitionCopier } from './catalog/definition-copier.ts';
 import type { FeatureLevel } from './catalog/feature-level.ts';
 import type { Membership } from './membership/membership.ts';
+import { refuseOldPeers } from './membership/refuse-old-releases.ts';
 import type { HostedPartitions } from './partition/hosted-partitions.ts';
+import { type After, sleepOn } from './time/clock.ts';
+
+/** Delay between two attempts to reach the lowest feature level. */
+const retryMs = 100;
 
 interface StartingNode {
+  readonly after: After;
   readonly membership: Membership;
   readonly featureLevel: FeatureLevel;
   readonly definitions: DefinitionCopier;
@@ -29,6 +35,8 @@ interface StartupDependencies {
  * if it is new.
  */
 export class Startup {
+  /** The running nodes whose response this node needs to raise the feature level. */
+  awaitedPeers: readonly string[] = [];
   readonly #node: StartingNode;
   readonly #tools: StartupDependencies;
   /** The reason why a standalone node cannot start. */
@@ -41,8 +49,8 @@ export class Startup {
   }
 
   /**
-   * Opens the catalog, and then the data partitions. A standalone node also waits until it leads
-   * them all.
+   * Opens the catalog, raises older data to the lowest feature level, and then opens the data
+   * partitions. A standalone node also waits until it leads them all.
    */
   async openPartitions(): Promise<void> {
     const { membership, featureLevel, definitions } = this.#node;
@@ -54,6 +62,7 @@ export class Startup {
     await this.#until(
       () => this.#node.cluster !== undefined && (!isAlone || hosted.catalog.isServing),
     );
+    await this.#reachMinFeatureLevel();
     await membership.replicas.openPlaced();
     if (isAlone) {
       await this.#until(() => hosted.data.every(({ isServing }) => isServing));
@@ -97,15 +106,44 @@ export class Startup {
     }
   }
 
+  /** Rejects if a running node has an old release or pins a lower level. Retries other failures. */
+  async #reachMinFeatureLevel(): Promise<void> {
+    const { membership, featureLevel, after } = this.#node;
+    for (;;) {
+      this.mustBeStarting();
+      const peers = await membership.describePeers();
+      refuseOldPeers(peers);
+      const offers = new Map(peers.entries().map(([node, peer]) => [node, peer?.featureLevel]));
+      try {
+        if (await featureLevel.raiseToMinimum(offers)) {
+          this.awaitedPeers = [];
+          return;
+        }
+        this.awaitedPeers = [...peers.keys()].filter((node) => peers.get(node) === undefined);
+      } catch (error) {
+        if (!(error instanceof BrokerError)) {
+          throw error;
+        }
+        this.awaitedPeers = [];
+        this.#throwIfCannotStart();
+      }
+      await sleepOn(after, retryMs);
+    }
+  }
+
+  #throwIfCannotStart(): void {
+    this.mustBeStarting();
+    if (this.#refusal !== undefined) {
+      throw this.#refusal;
+    }
+  }
+
   /**
    * Waits until `isDone` returns true. Rejects if the disk is full, or if the node fails or stops.
    */
   async #until(isDone: () => boolean): Promise<void> {
     while (!isDone()) {
-      this.mustBeStarting();
-      if (this.#refusal !== undefined) {
-        throw this.#refusal;
-      }
+      this.#throwIfCannotStart();
       await new Promise<void>((resolve) => this.#node.onChange(resolve));
     }
     this.#refusal = undefined;

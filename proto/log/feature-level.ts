@@ -15,6 +15,12 @@ import type { IEntry } from './protobuf-types.ts';
 export const supportedFeatureLevel = 11;
 
 /**
+ * The lowest feature level at which this release serves. A starting node raises older data to it,
+ * so no other code checks for a level up to this one.
+ */
+export const minFeatureLevel = 11;
+
+/**
  * The feature level that MQTT needs. It adds retained messages, automatic topics and client
  * sessions.
  */

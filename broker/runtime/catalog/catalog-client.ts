@@ -1,4 +1,4 @@
-import { levelNeededBy, mqttFeatureLevel } from '../../../proto/log/feature-level.ts';
+import { levelNeededBy } from '../../../proto/log/feature-level.ts';
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
 import { Entry, type IEntry } from '../../../proto/log/protobuf-types.ts';
 import { BrokerError } from '../../core/broker-error.ts';
@@ -18,7 +18,7 @@ interface CatalogNode {
   readonly membership: Membership;
   readonly featureLevel: FeatureLevel;
   readonly steadyNow: number;
-  readonly notServing: string | undefined;
+  readonly isEnding: boolean;
   readonly after: After;
   onChange(callback: () => void): () => void;
 }
@@ -56,8 +56,7 @@ export class CatalogClient {
    * applied them.
    */
   async appendClientEntries(entries: readonly Uint8Array[]): Promise<void> {
-    const { catalog, membership, featureLevel } = this.#runtime;
-    await featureLevel.ensure(mqttFeatureLevel);
+    const { catalog, membership } = this.#runtime;
     const isHere = catalog.isServing || membership.isAlone;
     const last = await (isHere
       ? this.appendAsLeader(entries)
@@ -122,7 +121,7 @@ export class CatalogClient {
     const runtime = this.#runtime;
     const deadline = runtime.steadyNow + replicaWaitMs;
     while (runtime.catalog.log.highWatermark < end) {
-      if (runtime.steadyNow >= deadline || runtime.notServing !== undefined) {
+      if (runtime.steadyNow >= deadline || runtime.isEnding) {
         throw new BrokerError(otherwise);
       }
       const leftMs = Math.ceil(deadline - runtime.steadyNow);

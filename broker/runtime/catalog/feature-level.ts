@@ -1,5 +1,10 @@
-import { firstFeatureLevel, supportedFeatureLevel } from '../../../proto/log/feature-level.ts';
+import {
+  firstFeatureLevel,
+  minFeatureLevel,
+  supportedFeatureLevel,
+} from '../../../proto/log/feature-level.ts';
 import type { IEntry } from '../../../proto/log/protobuf-types.ts';
+import { StorageError } from '../../../storage-adapters/storage-adapter.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { CatalogState } from '../../core/catalog/catalog-state.ts';
 import { CoalescedTask } from '../coalesced-task.ts';
@@ -8,6 +13,9 @@ import type { Membership } from '../membership/membership.ts';
 
 /** Delay between two attempts to raise the cluster's feature level after an upgrade. */
 const retryMs = 1_000;
+
+/** The feature level that each node offers; undefined for a node that does not respond. */
+export type LevelOffers = ReadonlyMap<string, number | undefined>;
 
 export interface FeatureLevelNode {
   readonly catalog: { readonly isServing: boolean; readonly log: { readonly state: CatalogState } };
@@ -27,7 +35,7 @@ export class FeatureLevel {
    */
   readonly offered: number;
   readonly #node: FeatureLevelNode;
-  readonly #raising = new CoalescedTask(() => this.#raise());
+  readonly #raising = new CoalescedTask(() => this.#raiseToLowestOffer());
   /**
    * The feature level that this process last wrote to the coordinator, to keep older nodes out of
    * the cluster.
@@ -90,16 +98,55 @@ export class FeatureLevel {
   }
 
   /**
+   * Tries once to raise the cluster to `minFeatureLevel`, and resolves with whether it is there.
+   * Only the `running` nodes count: a node that is down is fenced out until it is upgraded. Rejects
+   * with `StorageError` if a running node offers less, and with `BrokerError` if the catalog or the
+   * coordinator is unavailable.
+   */
+  async raiseToMinimum(running: LevelOffers): Promise<boolean> {
+    // This node's catalog may be stale.
+    if (this.current < minFeatureLevel) {
+      await this.#node.catalogClient.catchUp();
+    }
+    if (this.current >= minFeatureLevel) {
+      return true;
+    }
+
+    for (const [node, offer] of running) {
+      if (offer !== undefined && offer < minFeatureLevel) {
+        throw new StorageError(
+          'invalid',
+          `This release needs feature level ${minFeatureLevel}, but ${node} pins the cluster at level ${offer}. Restart ${node} without --max-feature-level and CHASQUI_NODE_MAX_FEATURE_LEVEL, and then start this node.`,
+        );
+      }
+    }
+
+    // A node that has not responded may have a pin, and the rise cannot be undone.
+    if (!this.#isNewCluster && running.values().some((offer) => offer === undefined)) {
+      return false;
+    }
+    await this.#raiseTo(minFeatureLevel);
+    return true;
+  }
+
+  /** A cluster creates its signing key when it first serves. */
+  get #isNewCluster(): boolean {
+    return this.#node.catalog.log.state.signingKeys().length === 0;
+  }
+
+  /**
    * Raises the cluster's feature level to the highest that all nodes offer. Resolves with the offer
    * of each node.
    */
-  async #raise(): Promise<ReadonlyMap<string, number | undefined>> {
-    const { membership, catalogClient, catalog, events } = this.#node;
-    const offers = await membership.featureLevels();
-    const level = Math.max(
-      this.current,
-      Math.min(...[...offers.values()].map((offer = 0) => offer)),
-    );
+  async #raiseToLowestOffer(): Promise<LevelOffers> {
+    const offers = await this.#node.membership.featureLevels();
+    const lowest = Math.min(...offers.values().map((offer = 0) => offer));
+    await this.#raiseTo(Math.max(this.current, lowest));
+    return offers;
+  }
+
+  async #raiseTo(level: number): Promise<void> {
+    const { membership, catalogClient, events } = this.#node;
     // The fence comes first: an older node that starts later could apply the entries of data
     // partitions before its catalog shows the level. A single node that becomes a cluster has the
     // level already, and still needs the fence.
@@ -108,14 +155,12 @@ export class FeatureLevel {
     }
     this.#fenced = level;
     if (level <= this.current) {
-      return offers;
+      return;
     }
-    // A cluster creates its signing key when it first serves. Its first level is no news.
-    const isNewCluster = catalog.log.state.signingKeys().length === 0;
+    const isNews = !this.#isNewCluster;
     await catalogClient.append({ featureLevelRaised: { level } });
-    if (!isNewCluster) {
+    if (isNews) {
       events.record('feature_level_raised', { featureLevel: level }, String(level));
     }
-    return offers;
   }
 }

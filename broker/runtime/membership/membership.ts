@@ -1,5 +1,4 @@
 import { lacksDiskSpace } from '../../../proto/limits.ts';
-import { relayedReportsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { StorageError, type StorageIdentity } from '../../../storage-adapters/storage-adapter.ts';
 import {
   ControllerDriver,
@@ -404,6 +403,13 @@ export class Membership {
     };
   }
 
+  /** Asks each other registered node for its description; undefined if it does not respond. */
+  async describePeers(): Promise<ReadonlyMap<string, NodeDescription | undefined>> {
+    const peers = [...this.#nodes.keys()].filter((node) => node !== this.#options.name).sort();
+    const asked = peers.map(async (node) => [node, await this.calls.describe(node)] as const);
+    return new Map(await Promise.all(asked));
+  }
+
   /** A partition's last known record, without the members whose stores were given up. */
   remembered(partition: number): PartitionRecord | undefined {
     const record = this.leaders.record(partition)?.record;
@@ -554,7 +560,8 @@ export class Membership {
     }
 
     this.#reportSentAt = now;
-    const relay = this.#relayTo(seat.node);
+    // While the link is broken, a peer takes the report (docs/internals/replication.md, rule 3).
+    const relay = this.connectivity.detourTo(seat.node);
     if (relay === undefined) {
       this.#sendReport(seat.node, report);
     } else {
@@ -567,17 +574,6 @@ export class Membership {
     const isConnecting =
       this.speed.cpu.isStarved && !this.#wereConnected.has(node) && now < this.#connectedBy;
     return !this.#connected.has(node) && !isConnecting;
-  }
-
-  /**
-   * The peer that takes this node's reports to the controller while the link is broken
-   * (docs/internals/replication.md, rule 3).
-   */
-  #relayTo(controller: string): string | undefined {
-    const { featureLevel } = this.#options.hosted.catalog.log.state;
-    return featureLevel >= relayedReportsFeatureLevel
-      ? this.connectivity.detourTo(controller)
-      : undefined;
   }
 
   #sendReport(to: string, report: NodeReport): void {
@@ -687,9 +683,7 @@ export class Membership {
         this.replication.update(event.cluster);
         break;
       case 'placement':
-        if (this.#cluster !== undefined) {
-          this.replicas.openPlaced().catch(onFailure);
-        }
+        this.replicas.openNewlyPlaced();
         break;
       case 'nodes':
         this.#nodes = event.nodes;

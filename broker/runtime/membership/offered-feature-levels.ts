@@ -1,4 +1,3 @@
-import { firstFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { Coordinator } from '../../coordinator/coordinator.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { VersionedRecord } from '../../core/cluster/replica/partition-record.ts';
@@ -20,7 +19,7 @@ export async function offeredLevels(
   const replicas = [...records.values()].flatMap(({ record }) => record.replicas);
   const offers = [...new Set([...running, ...replicas])].sort().map(async (node) => {
     const description = await calls.describe(node);
-    return [node, description && (description.featureLevel ?? firstFeatureLevel)] as const;
+    return [node, description?.featureLevel] as const;
   });
   return new Map(await Promise.all(offers));
 }

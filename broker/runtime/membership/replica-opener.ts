@@ -43,6 +43,8 @@ export class ReplicaOpener {
   readonly #tools: OpenerDependencies;
   /** Partition → the end of the last work that opens, closes or deletes its replica. */
   readonly #lastTasks = new Map<number, Promise<void>>();
+  /** False until a starting node has reached the lowest feature level, and calls `openPlaced`. */
+  #mayOpenData = false;
 
   constructor(tools: OpenerDependencies) {
     this.#tools = tools;
@@ -58,6 +60,7 @@ export class ReplicaOpener {
    */
   async openPlaced(): Promise<void> {
     const { name, leaders, storage, store, after, readAll, isClosed, onFailure } = this.#tools;
+    this.#mayOpenData = true;
     const reading = readAll();
     let records: ReadonlyMap<number, VersionedRecord> | undefined;
     while (records === undefined && !isClosed()) {
@@ -80,6 +83,13 @@ export class ReplicaOpener {
       }
     }
     await Promise.all(opening);
+  }
+
+  /** Opens the replicas that a change of the placement has given to this node. */
+  openNewlyPlaced(): void {
+    if (this.#mayOpenData) {
+      this.openPlaced().catch(this.#tools.onFailure);
+    }
   }
 
   /** Runs work on a replica, after all earlier work that opens, closes or deletes it. */

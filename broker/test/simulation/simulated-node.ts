@@ -1,3 +1,4 @@
+import { minFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
 import { StorageError } from '../../../storage-adapters/storage-adapter.ts';
 import type { Coordinator } from '../../coordinator/coordinator.ts';
@@ -66,8 +67,13 @@ export class SimulatedNode {
   zone: string | undefined;
   /** How long the node keeps a retired replica, from its next start on. */
   keepMovedReplicasMs = 3_000;
-  /** The highest feature level that the node offers, from its next start on. */
+  /**
+   * The highest feature level that the node offers, from its next start on. Below the minimum, the
+   * node stands for one of 0.9.0, which serves at such a level.
+   */
   maxFeatureLevel: number | undefined;
+  /** The release that the node reports, from its next start on. */
+  version = '0.10.0';
   /** Returns the CPU time of the process, from its next start on. */
   cpuMs: (() => number) | undefined;
   /** Whether the last process recorded a failure of its store. */
@@ -331,12 +337,13 @@ export class SimulatedNode {
     const { profile } = this.#around;
     const { checkpointEntries, checkpointMs, historyBytes, historyMs, partitions, rowCacheBytes } =
       profile;
-    return new NodeRuntime({
+    const { version } = this;
+    const runtime = new NodeRuntime({
       name: this.name,
       ...surroundings,
       storage: boot.storage,
       clock: boot.clock,
-      about: () => ({ address: this.name, version: '0', startedAt: 0 }),
+      about: () => ({ address: this.name, version, startedAt: 0 }),
       maintenance: {
         checkpointEntries,
         checkpointMs,
@@ -349,6 +356,10 @@ export class SimulatedNode {
       newCluster: () => ({ id: 'simulated', partitions, leaseSecret: new Uint8Array(16).fill(7) }),
       onFailure,
     });
+    if (runtime.featureLevel.offered < minFeatureLevel) {
+      runtime.featureLevel.raiseToMinimum = async () => true;
+    }
+    return runtime;
   }
 
   #clock(process: ProcessTime, isAlone: boolean): NodeClock {

@@ -10,7 +10,7 @@ import type { IEntry } from './protobuf-types.ts';
  * The highest feature level that this release understands. A level is a set of entry kinds and
  * fields in the log. Nothing of a level is written before the cluster is at that level: an older
  * node would stop at a new kind, or drop a new field. Raise this number when a release adds a kind
- * or a field, and add the level to `docs/older-upgrades.md#stored-formats`.
+ * or a field, and add the level to `docs/internals/format.md#stored-formats`.
  */
 export const supportedFeatureLevel = 11;
 

@@ -4,9 +4,8 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 
 const generated = ['codes.md', 'commands.md', 'keys.md', 'sdk.md'];
-const aboutReleases = ['older-upgrades.md', 'upgrading.md'];
 /** The pages in which a user looks up one entry. Nobody reads them from top to bottom. */
-const forLookUp = ['limits.md', 'older-upgrades.md', 'troubleshooting.md'];
+const forLookUp = ['limits.md', 'troubleshooting.md'];
 
 const handWritten = globSync('*.md', { cwd: 'docs', exclude: generated });
 const read = (page: string): string => readFileSync(`docs/${page}`, 'utf8');
@@ -23,9 +22,9 @@ test('a guide has fewer than 2,500 words', () => {
   assert.equal(tooLong, []);
 });
 
-test('only the pages about upgrades name a release or a feature level', () => {
-  const dated = /feature level(?:\]\(\S+\))? \d|(?<![\d.])0\.\d\.\d(?!\.?\d)/gi;
-  const pages = handWritten.filter((page) => !aboutReleases.includes(page));
+test('only the upgrade guide names a release or a feature level', () => {
+  const dated = /feature level(?:\]\(\S+\))? \d|(?<![\d.])0\.\d{1,2}\.\d(?!\.?\d)/gi;
+  const pages = handWritten.filter((page) => page !== 'upgrading.md');
   const found = pages.flatMap((page) =>
     (read(page).match(dated) ?? []).map((words) => `${page}: ${words}`),
   );

@@ -100,7 +100,7 @@ test("the program's messages link to a section, not to a whole page", () => {
   );
 });
 
-/** The pages and sections that the messages, events, alerts and types of any release name. */
+/** The pages and sections that the messages, events, alerts and types name, today or in 0.9.0. */
 const releasedLinks: string[] = JSON.parse(read('broker/test/compat/released-links.json'));
 
 test('every page and section that a released program names keeps its location', () => {
@@ -134,14 +134,11 @@ test('every alert rule links to a section of the manual', () => {
   }
 });
 
-/** Pages that released packages name, and that only link to their new location. */
-const movedPages = ['events.md', 'internals/plugins.md', 'metrics.md'];
-
 test('the index has one row with a question for each page, and the README links to the index', () => {
   const rows = read('docs/README.md').matchAll(/^\| \[.*\]\((.*)\) \| .*\? \|$/gm);
   const listed = [...rows].map(([, page]) => page);
   const pages = globSync('**/*.md', { cwd: 'docs' }).filter((file) => file !== 'README.md');
-  assert.equal([...listed, ...movedPages].sort(), pages.sort());
+  assert.equal(listed.sort(), pages.sort());
   assert.ok(linksOf('README.md').includes('docs/README.md'));
 });
 

@@ -36,6 +36,7 @@ const featuresOf: Record<Commit, Programs> = {
   '3654ef45': { ...ofLevel9, ...brokenBy['87ad01de'] },
   '87ad01de': { ...ofLevel10, ...brokenBy['2de6c24a'] },
   '2de6c24a': ofLevel11,
+  e83e3f80: {},
 };
 
 /** The compiled file of a frozen example. */

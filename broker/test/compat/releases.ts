@@ -16,6 +16,7 @@ const featureLevels = {
   '3654ef45': 9,
   '87ad01de': 10,
   '2de6c24a': 11,
+  e83e3f80: 11,
 } as const;
 
 export type Commit = keyof typeof featureLevels;

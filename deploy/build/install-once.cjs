@@ -9,7 +9,6 @@ const { installPackages, keepOnlyPlatform, linkNode, scalar } = require('./insta
 const {
   exitUnlessSupported,
   needsDownload,
-  nodePackages,
   nodeVersion,
   thisMachine,
   warnOfOldGlibc,
@@ -46,12 +45,8 @@ const showProgress = (text) =>
 
 async function installEverything() {
   say('installing all dependencies, with the tools for tests (once) …');
-  // No library needs its install script, and the script of `node` verifies no checksum.
+  // No library needs its install script.
   await withRetry(() => runNpm(['ci', '--include=dev', '--ignore-scripts'], { signal, stdout: 2 }));
-  if (platform in nodePackages) {
-    await downloadNode('node_modules/node', platform, signal);
-    linkNode('.');
-  }
   writeFileSync(fullStamp, wanted);
 }
 

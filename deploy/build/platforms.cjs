@@ -4,7 +4,7 @@
  * The version of the downloaded Node. After a change, update the checksums:
  * `npm view NAME@VERSION dist.integrity`.
  */
-const nodeVersion = require('../../package.json').devDependencies.node;
+const nodeVersion = '26.10.0';
 
 /**
  * The platforms for which Node is downloaded, each with its npm package and that package's

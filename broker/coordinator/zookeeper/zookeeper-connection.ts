@@ -46,7 +46,7 @@ export interface ConnectionOptions {
 }
 
 /**
- * Private fields of node-zookeeper-client 1.1.3, used to work around its bugs. This is why its
+ * Private fields of node-zookeeper-client 1.2.1, used to work around its bugs. This is why its
  * version is pinned.
  */
 interface ConnectionManager {

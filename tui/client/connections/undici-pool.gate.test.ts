@@ -2,14 +2,18 @@ import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:https';
-import { type AddressInfo, createServer as createTcpServer } from 'node:net';
+import { type AddressInfo, createConnection, createServer as createTcpServer } from 'node:net';
 import { join } from 'node:path';
+import { pipeline } from 'node:stream';
+import { createServer as createTlsServer } from 'node:tls';
 import { inspect, promisify } from 'node:util';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { makeDevCertificates } from '../../../broker/admin/dev-certificates.ts';
 import { freePorts } from '../../../broker/test/rig/network/free-ports.ts';
+import { untilOnSocket } from '../../../broker/test/rig/network/until-on-socket.ts';
 import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-directory.ts';
+import { connect } from '../client.ts';
 import { withGateway } from '../test/with-gateway.ts';
 import { withNode } from '../test/with-node.ts';
 import { proxyFor } from './env-proxy.ts';
@@ -47,7 +51,7 @@ test('a client sends, acks and closes while timers are faked as Jest does it', (
     );
   }));
 
-test('a client with its own CA also trusts NODE_EXTRA_CA_CERTS, even if its Node cannot list them', () =>
+test('a client with its own CA also trusts NODE_EXTRA_CA_CERTS', () =>
   withTemporaryDirectory(async (directory) => {
     const make = (name: string) =>
       makeDevCertificates({
@@ -68,13 +72,53 @@ test('a client with its own CA also trusts NODE_EXTRA_CA_CERTS, even if its Node
       const CHASQUI_URL = `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
       const env = { CHASQUI_URL, CHASQUI_CA: own.ca, NODE_EXTRA_CA_CERTS: extra.ca };
       const program = 'console.log((await (await connect()).ready()).status)';
-      for (const before of ['', `delete process.getBuiltinModule('tls').getCACertificates`]) {
-        assert.is(await outputOf(before, program, env), 'ok\n');
-      }
+      assert.is(await outputOf('', program, env), 'ok\n');
     } finally {
       server.close();
     }
   }));
+
+test('behind a proxy that prefers HTTP/2, a client speaks HTTP/1.1 and sends on its socket', () =>
+  withNode(({ url, tokenOf }) =>
+    withTemporaryDirectory(async (directory) => {
+      const { ca, nodes } = makeDevCertificates({
+        directory,
+        nodes: ['proxy'],
+        hosts: ['127.0.0.1'],
+        now: Date.now(),
+      });
+      const { cert, key } = nodes.get('proxy')!;
+      const protocols = new Set<unknown>();
+      const proxy = createTlsServer(
+        { cert: readFileSync(cert), key: readFileSync(key), ALPNProtocols: ['h2', 'http/1.1'] },
+        (socket) => {
+          protocols.add(socket.alpnProtocol);
+          const node = createConnection(Number(new URL(url).port), '127.0.0.1');
+          pipeline(socket, node, socket, () => {});
+        },
+      );
+      await once(proxy.listen(0, '127.0.0.1'), 'listening');
+      const client = await connect({
+        nodes: `https://127.0.0.1:${(proxy.address() as AddressInfo).port}`,
+        token: await tokenOf('ann'),
+        ca: readFileSync(ca, 'utf8'),
+      });
+      try {
+        await client.queues.create({ name: 'q' });
+        let confirmed = 0;
+        const onSocket = untilOnSocket(() => confirmed, 3);
+        const hasEnded = onSocket.then(() => true);
+        const send = () => client.queue('q').send({ payload: 1 });
+        while ((await Promise.race([hasEnded, send()])) !== true) {
+          confirmed += 1;
+        }
+        assert.equal([...protocols], ['http/1.1']);
+      } finally {
+        await client.close();
+        proxy.close();
+      }
+    }),
+  ));
 
 test('all connections of a client with its own CA share one secure context', async () => {
   const before = `const tls = process.getBuiltinModule('tls'), contexts = [], { connect: open } = tls;

@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import * as tls from 'node:tls';
 // Imported by file name, because Bun replaces plain `undici` with its own incomplete version.
@@ -21,17 +20,20 @@ import { upgradeToWebSocket } from './websocket-upgrade.ts';
  * Node trusts.
  */
 export function undiciPools(ca?: string, transport: 'auto' | 'rest' = 'auto'): OpenPool {
+  // A proxy that offers HTTP/2 would get it, and the upgrade to a WebSocket needs HTTP/1.1.
+  const http1 = { timeout: connectTimeoutMs.usual, allowH2: false };
   const connect = {
-    timeout: connectTimeoutMs.usual,
-    ...(ca !== undefined && trusting([...defaultAuthorities(), certificatesOf(String(ca)) ?? ca])),
+    ...http1,
+    ...(ca !== undefined &&
+      trusting([...tls.getCACertificates(), certificatesOf(String(ca)) ?? ca])),
   };
   // undici's timeouts are off because long-polls are silent for up to a minute. The transport sets
   // its own deadlines.
-  const options = { connect, headersTimeout: 0, bodyTimeout: 0 };
+  const options = { connect, allowH2: false, headersTimeout: 0, bodyTimeout: 0 };
   const proxied = {
     ...options,
     requestTls: connect,
-    proxyTls: { timeout: connectTimeoutMs.usual },
+    proxyTls: http1,
     proxyTunnel: false,
   };
   return (path) => {
@@ -84,18 +86,3 @@ function connectorOf(
  * all, for up to 60 ms.
  */
 const trusting = (ca: string[]) => ({ ca, secureContext: tls.createSecureContext({ ca }) });
-
-/**
- * The CAs that Node trusts without the option `ca`. Node 20 cannot list those of
- * `NODE_EXTRA_CA_CERTS`.
- */
-function defaultAuthorities(): readonly string[] {
-  if (tls.getCACertificates !== undefined) {
-    return tls.getCACertificates();
-  }
-  try {
-    return [...tls.rootCertificates, readFileSync(process.env.NODE_EXTRA_CA_CERTS ?? '', 'utf8')];
-  } catch {
-    return tls.rootCertificates;
-  }
-}

@@ -44,7 +44,7 @@ const entries = [
 const unmentioned = ['Interruption'];
 
 /** The names of types, except a type parameter and the SDK's inner workings. */
-const linked = /^(?!(Result|AttemptResult|RestCall|RestCalls|AbortSignalLike)$)[A-Z]/;
+const linked = /^(?!(Result|AttemptResult|RestCall|RestCalls)$)[A-Z]/;
 
 /** The tag `@internal` marks a method that only the SDK and the commands are meant to call. */
 const isPublic = ({ text, comment }: Member): boolean =>

@@ -1,5 +1,4 @@
 // The rules by which a call chooses among a client's addresses.
-import type { AbortSignalLike } from '../transport/light-abort-controller.ts';
 import { withTimeout } from '../transport/timers.ts';
 import type { RemoteNode } from './remote-node.ts';
 
@@ -56,7 +55,7 @@ export function needsProbes(nodes: readonly RemoteNode[], tried: ReadonlySet<Rem
 export async function awaitProbes(
   nodes: readonly RemoteNode[],
   timeoutMs: number,
-  signal: AbortSignalLike | undefined,
+  signal: AbortSignal | undefined,
 ): Promise<void> {
   const deadline = performance.now() + timeoutMs;
   const configured = nodes.filter((node) => !node.isLearned);

@@ -2,7 +2,6 @@ import type { Delivery, ReceiveRequest } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { GroupMessages } from '../resources/receive-settle-browse-calls.ts';
-import type { AbortSignalLike } from '../transport/light-abort-controller.ts';
 import { RetryBudget, type RetryBudgetOptions } from '../transport/retry-budget.ts';
 
 export interface ReceiveOptions {
@@ -69,7 +68,7 @@ export class Fetcher {
   async poll(
     max: number,
     until = Number.POSITIVE_INFINITY,
-    signal: AbortSignalLike = this.#options.signal,
+    signal: AbortSignal = this.#options.signal,
   ): Promise<Delivery[] | undefined> {
     const { leaseMs, consumer, waitMs = limits.waitMsDefault } = this.#options;
     try {

@@ -5,7 +5,6 @@ import { HighChurnMap } from '../../../proto/shared/high-churn-map.ts';
 import { ChasquiError, errorOfItem } from '../chasqui-error.ts';
 import type { GroupMessages } from '../resources/receive-settle-browse-calls.ts';
 import { encodeJson, invalidFieldError } from '../send/encode-json.ts';
-import { LightAbortController } from '../transport/light-abort-controller.ts';
 import { callAfter } from '../transport/timers.ts';
 import { cancellationError, type Interruption, JobRun, lostLeaseError } from '../worker/job-run.ts';
 import { activeHeartbeats, isSelfSettled } from '../worker/self-settled-jobs.ts';
@@ -56,7 +55,7 @@ export class LeaseHeartbeat {
   /** The end of the backoff for each optional part of a request. A check has only the lease. */
   readonly #pausedUntil = { checks: 0, progress: 0 };
   #timer: { readonly at: number; readonly cancel: () => void } | undefined;
-  #aborter = new LightAbortController();
+  #aborter = new AbortController();
   #hasWarned = false;
 
   constructor(group: string, messages: Pick<GroupMessages, 'settle' | 'stateOf'>) {
@@ -144,7 +143,7 @@ export class LeaseHeartbeat {
       this.#remove(key);
     }
     this.#aborter.abort(noResponse());
-    this.#aborter = new LightAbortController();
+    this.#aborter = new AbortController();
   }
 
   #track(message: ReceivedMessage): Tracked {

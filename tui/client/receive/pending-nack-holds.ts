@@ -1,6 +1,5 @@
 import { limits } from '../../../proto/limits.ts';
 import type { HoldScope } from '../../../proto/nack-hold-types.ts';
-import type { AbortSignalLike } from '../transport/light-abort-controller.ts';
 import { withTimeout } from '../transport/timers.ts';
 import type { ReceivedMessage } from './received-message.ts';
 
@@ -32,7 +31,7 @@ export class PendingHolds {
   }
 
   /** Records that a fetch begins. Returns a promise if it must first wait for responses. */
-  beginFetch(signal: AbortSignalLike): Promise<unknown> | undefined {
+  beginFetch(signal: AbortSignal): Promise<unknown> | undefined {
     this.#isQueueHeld = false;
     if (this.#keys.size > 0) {
       this.#keys.clear();

@@ -1,7 +1,6 @@
 import type { Settled } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
 import type { GroupMessages } from '../resources/receive-settle-browse-calls.ts';
-import type { AbortSignalLike } from '../transport/light-abort-controller.ts';
 import { Fetcher, type FetcherOptions } from './fetcher.ts';
 import { PendingHolds } from './pending-nack-holds.ts';
 import { ReceivedMessage } from './received-message.ts';
@@ -81,7 +80,7 @@ export class Prefetcher {
   async fetch(
     now: number,
     size: number,
-    signal?: AbortSignalLike,
+    signal?: AbortSignal,
     until?: number,
   ): Promise<ReceivedMessage[]> {
     const nacksConfirmed = this.#holds.beginFetch(signal ?? this.#options.signal);

@@ -5,7 +5,6 @@ import { ChasquiError, errorOfItem } from '../chasqui-error.ts';
 import { GroupMessages, releaseTimeoutMs } from '../resources/receive-settle-browse-calls.ts';
 import { Batcher } from '../send/batcher.ts';
 import { type Backoff, backoffMs } from '../transport/backoff.ts';
-import { LightAbortController } from '../transport/light-abort-controller.ts';
 import { isTemporaryRefusal, mayHaveHappened } from '../transport/retry-rules.ts';
 import { callAfter, sleep } from '../transport/timers.ts';
 import { cancellationError } from '../worker/job-run.ts';
@@ -78,7 +77,7 @@ export class Settler {
   /** A worker's acks that have no outcome yet, by the id of their message. */
   readonly #acks = new HighChurnMap<string, Pending>();
   /** Ends the open requests and retry delays. */
-  #aborter = new LightAbortController();
+  #aborter = new AbortController();
   #hurry: { readonly since: number; readonly ms: number; readonly cancel: () => void } | undefined;
 
   constructor(group: string, messages: GroupMessages, options: SettlerOptions) {
@@ -142,7 +141,7 @@ export class Settler {
     this.#hurry?.cancel();
     const cancel = callAfter(ms, () => {
       const open = this.#aborter;
-      this.#aborter = new LightAbortController();
+      this.#aborter = new AbortController();
       const detail = 'The worker stopped before a node answered.';
       open.abort(new ChasquiError('outcome_unknown', { detail }));
     });

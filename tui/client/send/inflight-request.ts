@@ -1,4 +1,3 @@
-import type { LightAbortController } from '../transport/light-abort-controller.ts';
 import type { PendingMessage } from './pending-message.ts';
 
 /**
@@ -26,7 +25,7 @@ export interface InflightRequest {
    */
   isSmooth: boolean;
   /** Cancels the current try or retry delay. */
-  aborter: LightAbortController;
+  aborter: AbortController;
   /** Called when all earlier requests have ended. */
   onOldest?: () => void;
 }

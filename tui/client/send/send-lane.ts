@@ -45,7 +45,6 @@ import { sumOf } from '../../../proto/shared/sum.ts';
 import { ChasquiError, errorOfItem } from '../chasqui-error.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
 import { type Backoff, backoffMs, duringFailover } from '../transport/backoff.ts';
-import { LightAbortController, toAbortSignal } from '../transport/light-abort-controller.ts';
 import type { MessageResponse } from '../transport/message-call-types.ts';
 import { mayHaveHappened, mayWorkOnOtherNode } from '../transport/retry-rules.ts';
 import { atEndOfTick, sleep, unlessAborted } from '../transport/timers.ts';
@@ -300,7 +299,7 @@ export class SendLane {
     }
 
     const bytes = sumOf(items, (item) => item.bytes);
-    const aborter = new LightAbortController();
+    const aborter = new AbortController();
     const request: InflightRequest = {
       items,
       bytes,
@@ -409,7 +408,7 @@ export class SendLane {
     if (batch.length > 0) {
       this.#throttle.ended(request);
     }
-    if (!request.aborter.aborted) {
+    if (!request.aborter.signal.aborted) {
       this.trouble = undefined;
     }
     this.#open[0]?.onOldest?.();
@@ -459,7 +458,7 @@ export class SendLane {
    * returned message.
    */
   #prepareTry(request: InflightRequest): void {
-    request.aborter = new LightAbortController();
+    request.aborter = new AbortController();
 
     for (const item of request.items) {
       if (this.#gaps.has(item.partition)) {
@@ -594,7 +593,7 @@ export class SendLane {
       return;
     }
 
-    const signal = toAbortSignal(request.aborter.signal);
+    const { signal } = request.aborter;
     try {
       if (this.#facts.partitionCount === undefined) {
         const asked = this.#options.cluster({

@@ -1,7 +1,6 @@
 import type { Dispatcher } from 'undici/index.js';
 import { joinBytes } from '../../../proto/shared/bytes.ts';
 import type { ConnectionPool, PoolRequest } from '../connections/connection-pool-types.ts';
-import type { AbortSignalLike } from './light-abort-controller.ts';
 import { callAfter, onAbort } from './timers.ts';
 
 export interface HttpRequest extends PoolRequest {
@@ -13,7 +12,7 @@ export interface HttpRequest extends PoolRequest {
    * after it was sent.
    */
   readonly deadline?: number;
-  readonly signal: AbortSignalLike | undefined;
+  readonly signal: AbortSignal | undefined;
   /** Called when the request begins to leave this machine. */
   readonly onSent?: (() => void) | undefined;
   /**

@@ -2,7 +2,6 @@ import { pollHeader, pollPaths } from '../../../proto/http/paths.ts';
 import { decodeUtf8 } from '../../../proto/shared/bytes.ts';
 import type { RemoteNode } from '../nodes/remote-node.ts';
 import { exchangeHttp, type HttpRequest, type HttpResponse } from './http-exchange.ts';
-import { type AbortSignalLike, LightAbortController } from './light-abort-controller.ts';
 import { onAbort, sleep } from './timers.ts';
 
 /**
@@ -25,8 +24,8 @@ export async function exchangeLongPoll(
   request: HttpRequest,
 ): Promise<HttpResponse> {
   const id = `${processName}-${++polls}`;
-  const over = new LightAbortController();
-  const giveUp = () => over.abort(undefined);
+  const over = new AbortController();
+  const giveUp = () => over.abort(null);
   // This timer also runs in a test with a fake clock.
   const giveUpAfter = (ms: number) => AbortSignal.timeout(ms).addEventListener('abort', giveUp);
   let isSent = false;
@@ -60,7 +59,7 @@ async function askToEnd(
   { pool, address }: RemoteNode,
   id: string,
   poll: HttpRequest,
-  signal: AbortSignalLike,
+  signal: AbortSignal,
 ): Promise<void> {
   const { 'content-type': _, ...headers } = poll.headers;
   const path = address.prefix + pollPaths.one(id);

@@ -1,6 +1,5 @@
 import type { PartitionRef } from '../nodes/known-leaders.ts';
 import { callOptions } from '../unknown-option-checks.ts';
-import type { AbortSignalLike } from './light-abort-controller.ts';
 
 export interface CallOptions {
   /** Cancels the call. It then rejects with the signal's reason. */
@@ -16,7 +15,7 @@ export interface CallOptions {
 
 /** `CallOptions` whose signal may also be one of the SDK's own. */
 export interface InternalCallOptions extends Omit<CallOptions, 'signal'> {
-  readonly signal?: AbortSignalLike | undefined;
+  readonly signal?: AbortSignal | undefined;
 }
 
 export interface RestCall extends InternalCallOptions {

@@ -31,16 +31,15 @@ test('a call that may take 30 days waits for its response', async () => {
   );
 });
 
-test('a combined signal keeps its sources through a garbage collection', async () => {
-  const program = `const { eitherSignal, nextTick } = await import('${import.meta.resolve('./timers.js')}');
-    const source = new WeakRef(new AbortController().signal);
-    globalThis.either = eitherSignal(source.deref(), new AbortController().signal);
+test('a combined signal still times out after a garbage collection', async () => {
+  const program = `const { eitherSignal, nextTick, sleep } = await import('${import.meta.resolve('./timers.js')}');
+    const either = eitherSignal(AbortSignal.timeout(100), new AbortController().signal);
     await nextTick();
     gc();
-    console.log(source.deref() ? 'kept' : 'collected');`;
+    await sleep(30_000, either).catch(({ name }) => console.log(name));`;
   assert.is(
     (await promisify(execFile)(process.execPath, ['--expose-gc', '--eval', program])).stdout,
-    'kept\n',
+    'TimeoutError\n',
   );
 });
 

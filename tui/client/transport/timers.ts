@@ -1,5 +1,3 @@
-import { type AbortSignalLike, LightAbortController } from './light-abort-controller.ts';
-
 /** The longest time that `setTimeout` takes, 24.8 days. It fires at once for a longer one. */
 const longestMs = 2 ** 31 - 1;
 
@@ -20,7 +18,7 @@ export function callAfter(ms: number, action: () => void): () => void {
 /**
  * Waits for `ms`, however long that is. Rejects with the reason of `signal` when it fires first.
  */
-export function sleep(ms: number, signal?: AbortSignalLike): Promise<void> {
+export function sleep(ms: number, signal?: AbortSignal): Promise<void> {
   return new Promise((resolve, reject) => {
     if (signal?.aborted) {
       return reject(signal.reason);
@@ -61,7 +59,7 @@ export function atEndOfTick(action: () => void): void {
 export const nextTick = (): Promise<void> => new Promise(atEndOfTick);
 
 /** Settles as `promise` does, or rejects with the reason of the signal when that fires before. */
-export function unlessAborted<T>(promise: Promise<T>, signal: AbortSignalLike): Promise<T> {
+export function unlessAborted<T>(promise: Promise<T>, signal: AbortSignal): Promise<T> {
   return new Promise((resolve, reject) => {
     if (signal.aborted) {
       reject(signal.reason);
@@ -75,14 +73,15 @@ export function unlessAborted<T>(promise: Promise<T>, signal: AbortSignalLike): 
 export async function withTimeout<T>(
   ms: number,
   promise: Promise<T>,
-  signal: AbortSignalLike | undefined,
+  signal: AbortSignal | undefined,
 ): Promise<T | undefined> {
   if (signal?.aborted) {
     return undefined;
   }
 
-  const over = new LightAbortController();
-  const end = () => over.abort(undefined);
+  const over = new AbortController();
+  // Without a reason, `abort` would build an error with its stack.
+  const end = () => over.abort(null);
   const stopListening = signal && onAbort(signal, end);
   const waited = sleep(ms, over.signal).catch(() => {});
   try {
@@ -93,9 +92,9 @@ export async function withTimeout<T>(
   }
 }
 
-const actionsOf = new WeakMap<AbortSignalLike, Set<() => void>>();
+const actionsOf = new WeakMap<AbortSignal, Set<() => void>>();
 
-function runActions(this: AbortSignalLike): void {
+function runActions(this: AbortSignal): void {
   for (const action of actionsOf.get(this)!) {
     action();
   }
@@ -106,11 +105,7 @@ function runActions(this: AbortSignalLike): void {
  * listener, because a signal searches its listeners each time that one is added, and Node warns of
  * more than ten.
  */
-export function onAbort(signal: AbortSignalLike, action: () => void): () => void {
-  if (signal instanceof LightAbortController) {
-    signal.addEventListener('abort', action);
-    return () => signal.removeEventListener('abort', action);
-  }
+export function onAbort(signal: AbortSignal, action: () => void): () => void {
   const actions = actionsOf.get(signal) ?? new Set();
   if (actions.size === 0) {
     signal.addEventListener('abort', runActions);
@@ -123,18 +118,6 @@ export function onAbort(signal: AbortSignalLike, action: () => void): () => void
   };
 }
 
-/**
- * The sources of each combined signal. Node 20 would collect an `AbortSignal.timeout` that nothing
- * else holds.
- */
-const sourcesOf = new WeakMap<AbortSignal, AbortSignal[]>();
-
 /** Returns a signal that aborts when either signal does. */
-export function eitherSignal(one: AbortSignal | undefined, other: AbortSignal): AbortSignal {
-  if (one === undefined) {
-    return other;
-  }
-  const either = AbortSignal.any([other, one]);
-  sourcesOf.set(either, [other, one]);
-  return either;
-}
+export const eitherSignal = (one: AbortSignal | undefined, other: AbortSignal): AbortSignal =>
+  one === undefined ? other : AbortSignal.any([other, one]);

@@ -11,7 +11,6 @@ import { releaseTimeoutMs } from '../resources/receive-settle-browse-calls.ts';
 import { invalidFieldError } from '../send/encode-json.ts';
 import { traceJob } from '../tracing.ts';
 import { type Backoff, backoffMs } from '../transport/backoff.ts';
-import { LightAbortController } from '../transport/light-abort-controller.ts';
 import {
   atEndOfTick,
   callAfter,
@@ -128,7 +127,7 @@ export class Worker implements WorkerControls {
   /** Resolves when the callbacks of these jobs have ended too, or their time is up. */
   #ended: Promise<void> | undefined;
   /** Ends the open poll. */
-  #poll = new LightAbortController();
+  #poll = new AbortController();
   /** Whether the stop has reached the handlers, which it does after the grace time. */
   #isInterrupted = false;
   #cancelGrace: (() => void) | undefined;
@@ -308,7 +307,7 @@ export class Worker implements WorkerControls {
   /** Ends the open poll, which asks for a number of messages that no longer fits. */
   #replan(): void {
     this.#poll.abort(endOfPoll);
-    this.#poll = new LightAbortController();
+    this.#poll = new AbortController();
     this.#goOn();
   }
 

@@ -39,10 +39,10 @@ export class Histogram {
 
   /** Returns the series with these values of the labels, which have spaces between them. */
   of(values = ''): HistogramSeries {
-    if (!this.#series.has(values)) {
-      this.#series.set(values, new HistogramSeries(this.#metric.buckets!));
-    }
-    return this.#series.get(values)!;
+    return this.#series.getOrInsertComputed(
+      values,
+      () => new HistogramSeries(this.#metric.buckets!),
+    );
   }
 
   /** Called by the registry at a scrape. */

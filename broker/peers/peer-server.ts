@@ -322,10 +322,7 @@ export class PeerServer {
       }
     }
 
-    if (!calls.has(from)) {
-      calls.set(from, new Set());
-    }
-    const open = calls.get(from)!;
+    const open = calls.getOrInsertComputed(from, () => new Set());
     if (open.size < callsPerPeerMax) {
       return open;
     }

@@ -29,8 +29,7 @@ export class CauseCollector {
 
   /** Adds a cause, or gives it a new title. */
   add(subject: CauseSubject, affected?: AffectedGroup): void {
-    const collected = this.#causes.get(subject.id) ?? { subject, affected: [] };
-    this.#causes.set(subject.id, collected);
+    const collected = this.#causes.getOrInsert(subject.id, { subject, affected: [] });
     // The advice for one queue may harm another: more workers help a flood, but not a slow
     // database.
     const isAgreed = subject.advice === collected.subject.advice;

@@ -11,10 +11,7 @@ export interface EventsView {
 export interface EventSources {
   /** The names of the live nodes. */
   readonly nodes: readonly string[];
-  /**
-   * Fetches a page of a node's event log. Undefined if the node does not respond, or its release
-   * has no event log.
-   */
+  /** Fetches a page of a node's event log. Undefined if the node does not respond. */
   readonly ask: (node: string, after: EventPosition) => Promise<EventPage | undefined>;
 }
 
@@ -38,9 +35,7 @@ export async function gatherEvents(
   const pages = await Promise.all(nodes.map((node) => ask(node, positions.get(node) ?? start)));
   const all = pages.flatMap((page) => page?.events ?? []).sort((a, b) => a.at - b.at);
   for (const event of all) {
-    if (!events.has(event.id)) {
-      events.set(event.id, event);
-    }
+    events.getOrInsert(event.id, event);
   }
   for (const [index, node] of nodes.entries()) {
     const page = pages[index];

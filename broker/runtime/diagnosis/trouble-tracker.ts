@@ -18,9 +18,10 @@ export class TroubleTracker {
 
   /** The trouble in a partition that this node leads. */
   static of(runner: QueueRunner): TroubleTracker {
-    const known = TroubleTracker.#byTerm.get(runner.machine!) ?? new TroubleTracker(runner);
-    TroubleTracker.#byTerm.set(runner.machine!, known);
-    return known;
+    return TroubleTracker.#byTerm.getOrInsertComputed(
+      runner.machine!,
+      () => new TroubleTracker(runner),
+    );
   }
 
   /** The trouble of a group, if a survey of this leader has found any. */

@@ -328,11 +328,10 @@ class PlacementMonitor {
     now: number,
   ): void {
     const { node: peer } = member;
-    const behind = this.#behind.get(peer) ?? {
+    const behind = this.#behind.getOrInsertComputed(peer, () => ({
       condition: new Condition(settledMs),
       isCatchingUp: false,
-    };
-    this.#behind.set(peer, behind);
+    }));
 
     // The new replicas of a move do not count as lagging. But a move does not end an older lag.
     const held = records.filter(({ replicas }) => replicas.includes(peer));

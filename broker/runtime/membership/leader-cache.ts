@@ -98,8 +98,7 @@ export class LeaderCache {
    * unsubscribes.
    */
   onChange(partition: number, callback: () => void): () => void {
-    const waiting = this.#waiting.get(partition) ?? new Set();
-    this.#waiting.set(partition, waiting);
+    const waiting = this.#waiting.getOrInsertComputed(partition, () => new Set());
     waiting.add(callback);
     return () => {
       waiting.delete(callback);

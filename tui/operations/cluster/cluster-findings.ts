@@ -44,9 +44,7 @@ const knownCauses = new WeakMap<Cluster, readonly FoundCause[]>();
 
 /** Finds the causes in a cluster's status, the worst first. */
 export function causesIn(cluster: Cluster): readonly FoundCause[] {
-  const causes = knownCauses.get(cluster) ?? findNodeCauses(healthOf(cluster));
-  knownCauses.set(cluster, causes);
-  return causes;
+  return knownCauses.getOrInsertComputed(cluster, () => findNodeCauses(healthOf(cluster)));
 }
 
 export function findingOf(found: FoundCause): ClusterFinding {

@@ -120,8 +120,6 @@ export class CatchUpTracker {
   }
 
   #catchUpOf(node: string): FollowerCatchUp {
-    const catchUp = this.#byNode.get(node) ?? new FollowerCatchUp(this.#context);
-    this.#byNode.set(node, catchUp);
-    return catchUp;
+    return this.#byNode.getOrInsertComputed(node, () => new FollowerCatchUp(this.#context));
   }
 }

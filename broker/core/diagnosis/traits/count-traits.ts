@@ -64,10 +64,7 @@ function* countTerms(
     }
     const side = index < suspected.length ? 'suspected' : 'others';
     for (const term of terms) {
-      if (!counts.has(term)) {
-        counts.set(term, { suspected: 0, others: 0 });
-      }
-      counts.get(term)![side] += 1;
+      counts.getOrInsert(term, { suspected: 0, others: 0 })[side] += 1;
     }
   }
   return counts;

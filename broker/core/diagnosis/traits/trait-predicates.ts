@@ -34,10 +34,7 @@ export function unpackTraits<Sampled extends Traits & { readonly sentAt: number 
     if (field === undefined) {
       continue;
     }
-    if (!numbers.has(field)) {
-      numbers.set(field, []);
-    }
-    numbers.get(field)!.push(Number(number));
+    numbers.getOrInsert(field, []).push(Number(number));
     // One exact size says nothing about a message.
     if (field === 'size') {
       terms.delete(term);

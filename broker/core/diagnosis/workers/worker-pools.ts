@@ -56,10 +56,7 @@ function byPrefix<Worker extends WorkerIdentity>(workers: readonly Worker[]): [s
   for (const worker of workers) {
     const names = [isNamedWorker(worker) ? worker.consumer : '', workerHostOf(worker) ?? ''];
     for (const prefix of new Set(names.flatMap(prefixesOf))) {
-      if (!pools.has(prefix)) {
-        pools.set(prefix, []);
-      }
-      pools.get(prefix)!.push(worker);
+      pools.getOrInsert(prefix, []).push(worker);
     }
   }
   return [...pools].sort(([a], [b]) => b.length - a.length);

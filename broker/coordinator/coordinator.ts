@@ -282,7 +282,7 @@ export interface RecoveryCalls {
   readReports(request: RecoveryRequest, callback: (reports: readonly StoreReport[]) => void): void;
   /**
    * Atomically writes a recovery and ends its request. It is refused if the request is gone or a
-   * record has changed. It locks out releases that do not check the timeline. A recovery of the
+   * record has changed. It locks out releases below the lowest feature level. A recovery of the
    * whole cluster also ends all registrations, and adds the nodes that it expects to the absent
    * ones.
    */

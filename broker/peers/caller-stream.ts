@@ -1,10 +1,4 @@
-import {
-  type Client,
-  type ClientDuplexStream,
-  type Metadata,
-  type ServiceError,
-  status,
-} from '@grpc/grpc-js';
+import type { Client, ClientDuplexStream, Metadata } from '@grpc/grpc-js';
 import { HighChurnMap } from '../../proto/shared/high-churn-map.ts';
 import { PeerUnreachable } from '../runtime/membership/peer-network-types.ts';
 import type { After } from '../runtime/time/clock.ts';
@@ -47,8 +41,8 @@ export class CallerStream {
   readonly #wire: CallMultiplexer;
   readonly #waiters = new HighChurnMap<number, Waiter>();
   readonly #isSameCluster: () => boolean;
-  /** `unsupported`: the peer runs a release before 0.7.0. `retired`: only responses still come. */
-  #state: 'opening' | 'open' | 'unsupported' | 'retired' = 'opening';
+  /** `retired`: only responses still come. */
+  #state: 'opening' | 'open' | 'retired' = 'opening';
   #lastId = 0;
 
   constructor(client: Client, node: string, { identity, settings, after }: CallerTools) {
@@ -76,12 +70,7 @@ export class CallerStream {
     this.#stream.on('metadata', (welcome: Metadata) => this.#open(welcome, identity));
     this.#stream.on('data', (bytes: Buffer) => this.#wire.take(bytes));
     this.#stream.on('end', () => this.#end());
-    this.#stream.on('error', (error: ServiceError) => {
-      if (error.code === status.UNIMPLEMENTED) {
-        this.#state = 'unsupported';
-      }
-      this.#end(error);
-    });
+    this.#stream.on('error', (error) => this.#end(error));
   }
 
   /** Whether the peer has accepted the stream, and still takes calls on it. */
@@ -107,10 +96,7 @@ export class CallerStream {
 
   /** Takes no more calls, and closes the stream after its last response. */
   retire(): void {
-    if (this.#state !== 'unsupported') {
-      this.#state = 'retired';
-    }
-
+    this.#state = 'retired';
     if (this.#waiters.size === 0) {
       this.#wire.close();
       this.#stream.cancel();

@@ -25,9 +25,9 @@ import {
 export interface Vitals extends ReportedClocks {
   /** Free space in the store of the node that sent the heartbeat. */
   readonly freeBytes: number | undefined;
-  readonly reach?: PeerConnectivity | undefined;
+  readonly reach: PeerConnectivity;
   readonly pace?: StoreLatency | undefined;
-  readonly health?: PeerHealth | undefined;
+  readonly health: PeerHealth;
   /** Whether the heartbeat's sender is in the middle of receiving a long frame. */
   readonly isReceiving?: boolean | undefined;
 }
@@ -123,10 +123,10 @@ function toVitals(heartbeat: IHeartbeat): Vitals {
     ...(isConfirmed && { isConfirmed }),
     ...(isDisputed && { isDisputed }),
     freeBytes,
-    ...(reach && { reach: toReach(reach) }),
+    reach: toReach(reach ?? {}),
     ...(pace && { pace: { syncMs: numberOf(pace.syncMs), isSlow: pace.isSlow ?? false } }),
     ...(isReceiving && { isReceiving }),
-    ...(heartbeat.health && { health: toHealth(heartbeat.health) }),
+    health: toHealth(heartbeat.health ?? {}),
   };
 }
 
@@ -216,6 +216,7 @@ function toPeerMessage(message: IPartitionMessage): PeerMessage {
     return {
       type: 'hello',
       ...scalarsOf(hello),
+      committed: numberOf(hello.committed),
       starts: (hello.starts ?? []).map(scalarsOf),
       ...(hello.cancelled && { cancelled: scalarsOf(hello.cancelled) }),
     };

@@ -43,11 +43,11 @@ export interface GrpcPeerOptions {
   /** Free space in this node's store, sent with each heartbeat. */
   readonly freeBytes?: () => number | undefined;
   /** This node's reach, sent with each heartbeat. */
-  readonly reach?: () => PeerConnectivity;
+  readonly reach: () => PeerConnectivity;
   /** The speed of this node's store, sent with each heartbeat. */
   readonly pace?: () => StoreLatency | undefined;
   /** This node's problems, sent with each heartbeat. */
-  readonly health?: () => PeerHealth;
+  readonly health: () => PeerHealth;
   readonly clock: NodeClock;
   readonly after: After;
   readonly log: Pick<Logger, 'info' | 'warn' | 'error'>;
@@ -104,9 +104,9 @@ export class GrpcPeerNetwork implements PeerNetwork {
     const vitals = () => ({
       ...clock.told,
       freeBytes: freeBytes?.(),
-      reach: reach?.(),
+      reach: reach(),
       pace: options.pace?.(),
-      health: options.health?.(),
+      health: options.health(),
     });
     const tools = { settings, clock, vitals, after: options.after, frames: new FrameCache() };
     const server = new PeerServer(tools, credentials);

@@ -101,7 +101,7 @@ class PeerChannel {
 
   /**
    * Returns the connection's call stream if the peer has accepted it, and opens one if there is
-   * none. Each connection asks anew, because the peer may have restarted as another release.
+   * none.
    */
   callStream(): CallerStream | undefined {
     const client = this.connected;
@@ -301,8 +301,8 @@ export class OutgoingCalls {
   }
 
   /**
-   * Sends a request as a gRPC call of its own, which costs several times as much CPU time. Older
-   * peers get all calls in this way, and the others until they have accepted the call stream.
+   * Sends a request as a gRPC call of its own, which costs several times as much CPU time. A peer
+   * gets its calls in this way until it has accepted the call stream.
    */
   #askAlone(
     client: Client,

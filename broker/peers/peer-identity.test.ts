@@ -50,7 +50,7 @@ test('a node refuses calls and handshake responses from another history of its c
   }
 });
 
-test('a node of an older release, which names no history, is accepted', () => {
+test('a peer that names no timeline is accepted, so that a starting node learns its release', () => {
   const metadata = identityMetadata(peer('a', ''), 'b');
   metadata.remove('chasqui-history');
   assert.is(identifyCaller({ metadata } as PeerCaller, peer('b', 'h1')).from, 'a');

@@ -135,7 +135,7 @@ function checkTerms(
       `Node ${from} belongs to cluster ${theirs}, and node ${node} to ${mine}.`,
     );
   }
-  // An older release names no timeline. It cannot register with a recovered cluster.
+  // A starting node must reach a peer that is too old to name a timeline, to learn its release.
   if (
     metadata.get(keys.history).length > 0 &&
     textOf(metadata, keys.history) !== (timelineId?.() ?? '')

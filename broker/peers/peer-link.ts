@@ -138,11 +138,7 @@ export class PeerLink {
     const clocks = { clock, machineClock, isConfirmed, isDisputed };
     const heardAt = this.#tools.clock.steady();
     this.#lastVitals = { ...clocks, freeBytes, reach, pace, health, heardAt };
-
-    // An older release would log each ping as an error.
-    if (reach !== undefined) {
-      this.#probe ??= new ReachabilityProbe(this.#target, this.#tools, this.calls);
-    }
+    this.#probe ??= new ReachabilityProbe(this.#target, this.#tools, this.calls);
   }
 
   readonly #attemptEnded = (why: AttemptEnd): void => {

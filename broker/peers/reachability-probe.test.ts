@@ -4,7 +4,6 @@ import { PeerUnreachable } from '../runtime/membership/peer-network-types.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
 import { withPeers } from './test/with-peers.ts';
 
-const reach = () => ({ catalogEnd: 0, heard: [], uncallable: [] });
 const settings = { probeMs: 30, heartbeatMs: 60_000 };
 
 test('a peer whose port drops all packets sends heartbeats but is not callable, until the port is open again', () =>
@@ -24,20 +23,7 @@ test('a peer whose port drops all packets sends heartbeats but is not callable, 
         async () => isCallable() === true && (await call()) === 0,
       );
     },
-    () => ({ reach, settings }),
-  ));
-
-test('a peer of an older release is never pinged', () =>
-  withPeers(
-    async ({ a, b }) => {
-      const pinged: string[] = [];
-      for (const peer of [a, b]) {
-        peer.handleCall = async (from) => pinged.push(from);
-      }
-      await waitUntil('a has pinged b several times', () => pinged.length >= 3);
-      assert.equal([...new Set(pinged)], ['a']);
-    },
-    (node) => ({ settings, ...(node === 'b' && { reach }) }),
+    () => ({ settings }),
   ));
 
 test.run();

@@ -1,5 +1,5 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { recoveryFeatureLevel } from '../../../proto/log/feature-level.ts';
+import { minFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { firstTimeline } from '../../core/cluster/recovery/cluster-timeline.ts';
 import type { RecoveryChange } from '../../core/cluster/recovery/plan-recovery.ts';
 import type {
@@ -184,7 +184,7 @@ export class RecoveryZnodes {
     changes.push(
       await overwrite(
         paths.node(levelFence),
-        Buffer.from(String(Math.max(fence, recoveryFeatureLevel))),
+        Buffer.from(String(Math.max(fence, minFeatureLevel))),
       ),
     );
     return session.change(changes);

@@ -25,10 +25,7 @@ export interface NodeContents {
    */
   readonly process: string | undefined;
   readonly isDraining: boolean;
-  /**
-   * The zone that the node last registered with. It counts while the node is down. An older release
-   * may erase it.
-   */
+  /** The zone that the node last registered with. It counts while the node is down. */
   readonly zone?: string | undefined;
 }
 

@@ -40,19 +40,18 @@ const rowBatch: fc.Arbitrary<RowBatch> = fc
 const starts = fc.array(record({ leaderEpoch: natural, startOffset: natural }), { maxLength: 4 });
 const responseFields = { attempt: text, leaderEpoch: natural };
 const follower = { storageId: text, incarnation: text, end: natural };
-const hello = { type: of('hello'), ...responseFields, ...follower, starts };
+const hello = { type: of('hello'), ...responseFields, ...follower, starts, committed: natural };
 const acked = { type: of('acked'), leaderEpoch: natural, ...follower };
 
 export const peerMessage: fc.Arbitrary<PeerMessage> = fc.oneof(
   record(hello),
-  record({ ...hello, committed: natural, freeBytes: natural, storedBytes: natural }),
+  record({ ...hello, freeBytes: natural, storedBytes: natural }),
   record({
     ...hello,
     freedBytes: natural,
     cancelled: record({ freeBytes: natural, partitionBytes: natural }),
   }),
   record({ type: of('matched'), ...responseFields, end: natural }),
-  record({ type: of('tooFarBehind'), ...responseFields, differsFrom: natural }),
   record({
     type: of('tooFarBehind'),
     ...responseFields,

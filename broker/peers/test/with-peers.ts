@@ -43,6 +43,8 @@ export async function startPeer(
     listen: '127.0.0.1:0',
     advertise: new URL(proxy.address).host,
     clusterId: () => 'test',
+    reach: () => ({ catalogEnd: 0, heard: [], uncallable: [] }),
+    health: () => ({ runningMs: 0, problems: [] }),
     clock: new NodeClock(),
     after,
     log: { info: logAs('info'), warn: logAs('warn'), error: logAs('error') },
@@ -66,7 +68,8 @@ export async function startPeer(
     receive: (...message) => peer.receive(...message),
     connected: (other) => received.push(`connected ${other}`),
     disconnected: (other) => received.push(`disconnected ${other}`),
-    answer: (...asked) => peer.handleCall(...asked),
+    answer: (from, call, ...rest) =>
+      call.type === 'ping' ? Promise.resolve(undefined) : peer.handleCall(from, call, ...rest),
     snapshot: (partition, follower) => peer.snapshot(partition, follower),
   });
   return peer;

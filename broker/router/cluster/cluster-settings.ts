@@ -1,6 +1,5 @@
 import { type ClusterSettings, ClusterSettingsPatch } from '../../../proto/http/cluster.ts';
 import { limits } from '../../../proto/limits.ts';
-import { moreReplicasFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { tooFewNodesText } from '../../../proto/shared/replication-factor-rules.ts';
 import { type Actor, requireAllowed } from '../../core/catalog/access/authorize.ts';
 import { isVisibleTo, withTopicPrivacy } from '../../core/catalog/access/resource-access.ts';
@@ -86,7 +85,7 @@ async function raiseReplicationFactor(
   actor: Actor,
   replicationFactor: number,
 ): Promise<void> {
-  const { membership, featureLevel, events } = runtime;
+  const { membership, events } = runtime;
   const before = membership.replication.settings;
   if (replicationFactor === before.copies) {
     return;
@@ -99,7 +98,6 @@ async function raiseReplicationFactor(
   if (lack !== undefined) {
     throw invalidField('copies', lack);
   }
-  await featureLevel.ensure(moreReplicasFeatureLevel);
   await membership.replication.raise(replicationFactor, membership.coordinator);
   const { minInSync } = membership.replication.settings;
   const alsoRaised = minInSync > before.minInSync ? ` and minInSync to ${minInSync}` : '';

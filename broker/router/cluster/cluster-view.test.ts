@@ -17,17 +17,19 @@ function describedCluster(
     target: undefined,
     inSync,
     minInSync: 2,
+    lacksReplicas: false,
   };
   const led = [0, 1, 2].map((partition) => {
     return { partition, ...placement, highWatermark: 1, logEnd: 1, behind: new Map(), ...reported };
   });
-  const about = { address: 'http://127.0.0.1:1', version: '1', startedAt: 0 };
+  const about = { address: 'http://127.0.0.1:1', version: '1', startedAt: 0, catchUps: new Map() };
   return {
     coordinator: 'zookeeper',
     isReachable,
     peerInfo: { addresses: new Map(), stopped: new Set() },
     controller: 'n1',
     copies: 3,
+    featureLevel: 11,
     absent: new Map(),
     bridged: [],
     nodes: ['n1', 'n2', 'n3'].map((name) => {
@@ -82,7 +84,6 @@ test('without the coordinator, one node that is down makes every partition with 
   const two = { n1: gibibyte, n2: gibibyte };
   const all = ['n1', 'n2', 'n3'];
   assert.equal(refusing(two, all), [3]);
-  assert.equal(refusing(two, all, { isReachable: false }), [1, 2, 3], 'an older leader');
   assert.equal(
     refusing(two, all, { lacksReplicas: true }),
     [1, 2, 3],

@@ -1,5 +1,4 @@
 import { lacksDiskSpace } from '../../../proto/limits.ts';
-import { firstFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
 import type {
   CredentialExpiry,
@@ -102,7 +101,7 @@ export interface PartitionView extends Omit<LedPartition, 'behind' | 'lacksRepli
    * response from it.
    */
   readonly lag: readonly (number | undefined)[];
-  /** The progress of the replicas outside the in-sync set, if the leader reports it. */
+  /** The progress of the replicas outside the in-sync set. */
   readonly catchUps?: readonly ReplicaCatchUp[] | undefined;
   /** The partition has no leader, too few live replicas or too little disk space. */
   readonly refusesSends: boolean;
@@ -154,7 +153,7 @@ export function buildClusterView(
     ...(servers && { coordinatorServers: servers }),
     controller,
     copies,
-    ...(featureLevel !== undefined && { featureLevel }),
+    featureLevel,
     nodes,
     partitions: partitions.map((one) => withRefusal(one, nodes, described)),
   };
@@ -196,6 +195,7 @@ function leaderless({ remembered }: ClusterDescription, partition: number): Plac
     minInSync: record?.minInSync ?? 0,
     highWatermark: 0,
     logEnd: 0,
+    lacksReplicas: false,
     lag: replicas.map(() => undefined),
   };
 }
@@ -206,16 +206,13 @@ function leaderless({ remembered }: ClusterDescription, partition: number): Plac
 function withRefusal(
   { lacksReplicas, ...placement }: Placement,
   nodes: ClusterView['nodes'],
-  { isReachable: isCoordinatorReachable, bridged }: ClusterDescription,
+  { bridged }: ClusterDescription,
 ): PartitionView {
   const { partition, leader, inSync, minInSync } = placement;
   const live = new Map(nodes.flatMap((node) => (node.live ? [[node.name, node]] : [])));
   // A replica that only this node cannot reach may still respond to its leader.
   const responsive = inSync.filter((node) => live.has(node) || bridged.includes(node));
-  // Without the coordinator, a leader cannot drop a replica from the in-sync set. An older leader
-  // does not report that.
-  const isWaiting = lacksReplicas ?? (!isCoordinatorReachable && responsive.length < inSync.length);
-  const tooFewCopies = live.has(leader) && (isWaiting || responsive.length < minInSync);
+  const tooFewCopies = live.has(leader) && (lacksReplicas || responsive.length < minInSync);
   const freeOf = (node: string) => live.get(node)?.freeBytes ?? Number.POSITIVE_INFINITY;
   // A leader without the coordinator cannot remove a full member either (rule 26).
   const needed = live.get(leader)?.lacksCoordinator ? responsive.length : minInSync;
@@ -258,7 +255,7 @@ function nodesOf(
   return all.map(({ name, isDraining, zone, description }) => {
     const { address = '', advertised } =
       description ?? described.peerInfo.addresses.get(name) ?? {};
-    const { version = '', startedAt, movedReplicas } = description ?? {};
+    const { version = '', startedAt, featureLevel, movedReplicas } = description ?? {};
     const expiries = description?.expiries?.filter(maySee);
     return {
       name,
@@ -267,7 +264,7 @@ function nodesOf(
       version,
       ...(zone !== undefined && { zone }),
       startedAt,
-      ...(description && { featureLevel: description.featureLevel ?? firstFeatureLevel }),
+      ...(featureLevel !== undefined && { featureLevel }),
       live: description !== undefined,
       ...(description === undefined && described.peerInfo.stopped.has(name) && { stopped: true }),
       cutOff: description?.isCutOff,

@@ -38,55 +38,36 @@ export interface LedPartition {
   readonly logEnd: number;
   /** Follower → entries that it lags behind. A follower that has not responded yet is absent. */
   readonly behind: ReadonlyMap<string, number>;
-  /**
-   * The leader refuses sends, because too few replicas respond to it. Releases before 0.4.0 leave
-   * it out.
-   */
-  readonly lacksReplicas?: boolean;
+  /** The leader refuses sends, because too few replicas respond to it. */
+  readonly lacksReplicas: boolean;
 }
 
 /** A node's report about itself and the partitions that it leads, for the cluster's status. */
 export interface NodeDescription extends NodeInfo {
-  /**
-   * Free space in the node's store; undefined if unknown, or if the node is too old to report it.
-   */
+  /** Free space in the node's store; undefined if unknown. */
   readonly freeBytes: number | undefined;
-  /** The facts behind `freeBytes`, or the reason why it is unknown. Since release 0.8.0. */
+  /** The facts behind `freeBytes`, or the reason why it is unknown. */
   readonly disk?: StorageStats['disk'];
   readonly spaceUnknown?: StorageStats['spaceUnknown'];
-  /** The highest feature level that the node offers. Level 1 releases leave it out. */
+  /** The highest feature level that the node offers. A peer that is too old may leave it out. */
   readonly featureLevel?: number;
   readonly led: readonly LedPartition[];
+  /** Led partition → its replicas outside the in-sync set. */
+  readonly catchUps: ReadonlyMap<number, readonly ReplicaCatchUp[]>;
   /**
-   * Led partition → its replicas outside the in-sync set. Releases before 0.7.0 leave it out. It is
-   * not part of `led`, because those releases pass every field of `led` on to their clients.
-   */
-  readonly catchUps?: ReadonlyMap<number, readonly ReplicaCatchUp[]>;
-  /**
-   * The number of replicas that have moved away and are not deleted yet. Releases before 0.7.0
-   * leave it out.
+   * The number of replicas that have moved away and are not deleted yet. Undefined during a start.
    */
   readonly movedReplicas?: number | undefined;
-  /**
-   * Whether the node reaches too little of the cluster to serve. Releases before 0.4.0 leave it
-   * out.
-   */
+  /** Whether the node reaches too little of the cluster to serve. */
   readonly isCutOff?: boolean;
-  /**
-   * The registered peers that the node cannot receive heartbeats from, or cannot call. Releases
-   * before 0.4.0 leave it out.
-   */
+  /** The registered peers that the node cannot receive heartbeats from, or cannot call. */
   readonly unreachable?: readonly string[];
-  /** The memory budgets that refuse calls. Releases before 0.4.0 leave it out. */
+  /** The memory budgets that refuse calls. */
   readonly usedUpBudgets?: readonly string[];
-  /** Further signs of trouble. Releases before 0.7.0 leave these three out. */
   readonly isOverloaded?: boolean;
   readonly lacksCoordinator?: boolean;
   readonly expiries?: readonly CredentialExpiry[];
-  /**
-   * The node's recent operator events, such as a lost peer, if the caller asked for them. Older
-   * releases send none.
-   */
+  /** The node's recent operator events, such as a lost peer, if the caller asked for them. */
   readonly events?: EventPage;
 }
 
@@ -109,7 +90,7 @@ export interface ClusterDescription {
    */
   readonly copies: number;
   readonly absent: AbsentNodes;
-  readonly featureLevel?: number;
+  readonly featureLevel: number;
   /** Registered nodes. A node that does not respond has no description. */
   readonly nodes: readonly {
     readonly name: string;
@@ -125,7 +106,7 @@ export interface ClusterDescription {
 
 export function describeNode(
   hosted: HostedPartitions,
-  about: Omit<NodeDescription, 'led'>,
+  about: Omit<NodeDescription, 'led' | 'catchUps'>,
 ): NodeDescription {
   const led = hosted.all.flatMap(({ partition, log, leading, lacksReplicas }): LedPartition[] => {
     if (leading === undefined) {

@@ -5,7 +5,14 @@ import { PeerInfoCache } from './peer-info-cache.ts';
 test('a new peer is asked until it has an address, and the address outlasts the connection', async () => {
   const addresses = ['', 'http://n2:7470', 'never asked for'];
   const advertised = 'http://n2.example.com';
-  const about = { advertised, version: '1', startedAt: 0, freeBytes: undefined, led: [] };
+  const about = {
+    advertised,
+    version: '1',
+    startedAt: 0,
+    freeBytes: undefined,
+    led: [],
+    catchUps: new Map(),
+  };
   const cache = new PeerInfoCache({
     describe: async () => ({ address: addresses.shift()!, ...about }),
   });

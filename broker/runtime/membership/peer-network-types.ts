@@ -53,21 +53,20 @@ export type ClientsQuery =
       readonly user: string | undefined;
       readonly receives?: string | undefined;
     }
-  /** An older node takes this for `facts`, and so returns nothing. */
   | {
       readonly what: 'deliveries';
       readonly user: string | undefined;
       readonly names: [];
       readonly span: TrafficSpan;
     }
-  /** Asks for the symptoms of clients. An older node returns nothing here too. */
+  /** Asks for the symptoms of clients. */
   | {
       readonly what: 'symptoms';
       readonly user: string | undefined;
       readonly client: string | undefined;
       readonly names: [];
     }
-  /** Asks for the refused programs of one queue or subscription. An older node returns nothing. */
+  /** Asks for the refused programs of one queue or subscription. */
   | {
       readonly what: 'refusals';
       readonly user: string | undefined;
@@ -181,7 +180,7 @@ export class PeerUnreachable extends Error {
 export interface PeerVitals extends PeerClock, LivePeer, Heartbeat {
   /** Free space in the node's store, if known. */
   readonly freeBytes: number | undefined;
-  /** The speed of the node's store. Undefined if the node runs a release before 0.5.0. */
+  /** The speed of the node's store. Undefined until the node has written to it. */
   readonly pace?: StoreLatency | undefined;
 }
 

@@ -15,7 +15,6 @@
 //        └─────────────────────┴────────────named again─────────────┘
 //
 // The steps of one partition run one at a time, so a replica is never opened while it is deleted.
-import { comparedDeletionFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
 import {
   mayDeleteReplica,
@@ -161,7 +160,6 @@ export class RetiredReplicas {
       partition,
       record: known.record,
       replicationFactor: membership.replication.settings.copies,
-      featureLevel: hosted.catalog.log.state.featureLevel,
       nodes: membership.nodes,
     });
     return isAllowed ? known : undefined;
@@ -227,10 +225,9 @@ export class RetiredReplicas {
    * operator gives up a diverged replica with `storage renew`.
    */
   #committedLogOf(partition: number): CommittedLog {
-    const { store, hosted } = this.#tools;
+    const { store } = this.#tools;
     const state = store.replicas.find((replica) => replica.partition === partition);
-    const isCompared = hosted.catalog.log.state.featureLevel >= comparedDeletionFeatureLevel;
-    if (state === undefined || !isCompared || store.metadata.doubtful.includes(partition)) {
+    if (state === undefined || store.metadata.doubtful.includes(partition)) {
       return { starts: [], committed: 0 };
     }
     return { starts: state.epochs, committed: store.committed(state) };

@@ -69,9 +69,7 @@ export class SlowNodeMonitor {
     return this.slowNodes.size === this.#tools.nodes().size ? this.#slowest : this.slowNodes;
   }
 
-  /**
-   * The store latency of this node and of each connected peer. Releases before 0.5.0 report none.
-   */
+  /** The store latency of this node and of each connected peer. */
   get all(): ReadonlyMap<string, StoreLatency> {
     const { name, cluster } = this.#tools;
     const all = new Map<string, StoreLatency>();

@@ -112,7 +112,13 @@ test('a replay that a snapshot interrupts does not report missing entries', asyn
   await append(rig, [batchOf(3, 1, [other])], 3);
   rig.runner.notifyReplica({ type: 'connected', node: 'b' });
   const { attempt } = rig.lastSent('hello');
-  await rig.receive('b', { type: 'tooFarBehind', differsFrom: 0, attempt, leaderEpoch: 1 });
+  await rig.receive('b', {
+    type: 'tooFarBehind',
+    differsFrom: 0,
+    partitionBytes: 0,
+    attempt,
+    leaderEpoch: 1,
+  });
   assert.is(rig.installing.length, 1);
   read.resolve([]);
   await settled();
@@ -124,7 +130,13 @@ test('writes wait while a snapshot is installed, and are performed afterwards', 
   const storedEpoch = async () => (await rig.storage.readState(partition))!.currentEpoch;
   rig.runner.notifyReplica({ type: 'connected', node: 'b' });
   const { attempt } = rig.lastSent('hello');
-  await rig.receive('b', { type: 'tooFarBehind', differsFrom: 0, attempt, leaderEpoch: 1 });
+  await rig.receive('b', {
+    type: 'tooFarBehind',
+    differsFrom: 0,
+    partitionBytes: 0,
+    attempt,
+    leaderEpoch: 1,
+  });
   assert.is(rig.installing.length, 1);
   await rig.record({ leader: 'c', leaderIncarnation: 'c-1', leaderEpoch: 2 });
   assert.is(await storedEpoch(), 1);

@@ -159,7 +159,7 @@ export class RunnerRig {
       incarnation: 'b-1',
       attempt: `b-1:${leaderEpoch}`,
     };
-    await this.receive('b', { type: 'hello', ...identity, leaderEpoch, end, starts });
+    await this.receive('b', { type: 'hello', ...identity, leaderEpoch, end, starts, committed: 0 });
   }
 
   /** Follows `b`, whose log matches up to `end` and who commits its first entry there. */

@@ -13,11 +13,6 @@ import type { NodeClock } from './node-clock.ts';
 
 /** How long a difference between clocks must last before it is reported. */
 const reportAfterMs = 5_000;
-/**
- * A difference above this is reported also if the node was seen only briefly. Release 0.4.0 then
- * refuses to start.
- */
-const obviousMs = 60_000;
 /** How long a starting node waits for the confirmation of its time before it takes clients. */
 const startMs = 5_000;
 const startPollMs = 50;
@@ -131,9 +126,9 @@ export class ClusterClocks {
         gaps.set(node, { aheadMs, since: gaps.get(node)?.since ?? now });
       }
     }
-    for (const [node, { aheadMs }] of gaps) {
+    for (const node of gaps.keys()) {
       // The last heartbeat before a cut may have been delayed.
-      const isProven = measured?.has(node) || this.wrong.has(node) || Math.abs(aheadMs) > obviousMs;
+      const isProven = measured?.has(node) || this.wrong.has(node);
       if (!isProven || !members.has(node)) {
         gaps.delete(node);
       }

@@ -7,12 +7,9 @@ export interface ReportedClocks {
    * machine.
    */
   readonly machineClock: number;
-  /** Whether `clock` is confirmed. Releases before 0.5.0 never say so. */
+  /** Whether `clock` is confirmed. */
   readonly isConfirmed?: boolean | undefined;
-  /**
-   * Whether `clock` was confirmed until the node received another confirmed time. Releases before
-   * 0.6.0 never say so.
-   */
+  /** Whether `clock` was confirmed until the node received another confirmed time. */
   readonly isDisputed?: boolean | undefined;
 }
 

@@ -12,11 +12,11 @@ class Machine {
   aheadMs: number;
   /** How long the heartbeats of its peers take. */
   delayMs = 0;
-  /** Whether its heartbeats are those of release 0.4.0. */
-  isOld = false;
+  /** Whether its heartbeats are from before its time was confirmed. */
+  isUnconfirmed = false;
   /** How long the machine was frozen with both of its clocks. */
   frozenMs = 0;
-  /** Whether its heartbeats stay confirmed in a dispute, as those of release 0.5.0 do. */
+  /** Whether its heartbeats stay confirmed, because it has not noticed a dispute. */
   staysConfirmed = false;
   readonly clock: NodeClock;
   readonly clocks: ClusterClocks;
@@ -57,11 +57,15 @@ class Machine {
 
   #seenPeers(): Map<string, PeerClock> {
     const peers = [...this.#cluster.running].filter(([, peer]) => peer !== this);
-    const heartbeatOf = ({ clock: { told }, isOld, staysConfirmed }: Machine): PeerClock => ({
+    const heartbeatOf = ({
+      clock: { told },
+      isUnconfirmed,
+      staysConfirmed,
+    }: Machine): PeerClock => ({
       clock: told.clock - this.delayMs,
       machineClock: told.machineClock - this.delayMs,
-      isConfirmed: (told.isConfirmed && !isOld) || staysConfirmed,
-      isDisputed: told.isDisputed && !isOld && !staysConfirmed,
+      isConfirmed: (told.isConfirmed && !isUnconfirmed) || staysConfirmed,
+      isDisputed: told.isDisputed && !isUnconfirmed && !staysConfirmed,
       heardAt: this.clock.steady(),
     });
     return new Map(peers.map(([name, peer]) => [name, heartbeatOf(peer)]));
@@ -292,7 +296,7 @@ test('a restart of either node does not end a dispute', () => {
   }
 });
 
-test('no node takes the disputed time of an older peer that stays confirmed', () => {
+test('no node takes the disputed time of a peer that has not noticed the dispute', () => {
   for (const frozenOne of [0, 1]) {
     const cluster = new Cluster(5);
     const pair = cluster.startPair();
@@ -332,11 +336,11 @@ test('a node that is behind keeps dating by the clock of a peer that it has lost
   assert.equal(n2.range, [-hour, 0]);
 });
 
-test('a node that restarts with a wrong clock takes the time of a single confirmed peer, and of two older ones', () => {
+test('a node that restarts with a wrong clock takes the time of a single confirmed peer, and of two unconfirmed ones', () => {
   for (const size of [2, 3]) {
     const cluster = new Cluster(size);
     for (const machine of cluster.startAll()) {
-      machine.isOld = size === 3;
+      machine.isUnconfirmed = size === 3;
     }
     const n2 = cluster.start('n2', hour);
     cluster.pass(3);
@@ -382,16 +386,6 @@ test('old heartbeats after a stall neither move the time of a node nor accuse it
   n1.delayMs = 0;
   cluster.pass(10);
   assert.equal([n1.range, n1.news, n1.clocks.wrong.size], [[0, 0], [], 0]);
-});
-
-test('an older node that refuses to start with its wrong clock stays named after it has left', () => {
-  const cluster = new Cluster(3);
-  const [n1] = cluster.startAll();
-  cluster.start('n3', -hour).isOld = true;
-  cluster.pass(1);
-  cluster.running.delete('n3');
-  cluster.pass(10);
-  assert.equal([...n1.clocks.wrong], [['n3', -hour]]);
 });
 
 test.run();

@@ -7,12 +7,6 @@ const ofImages = { test: 'scenarios/running-images.gate' };
 /** Bugs that delete a replica too early. Each removes one condition of rules 57 to 59. */
 export const deletionMutants: readonly Mutant[] = [
   {
-    name: 'deletion: a replica goes below feature level 10',
-    find: 'featureLevel >= deletionFeatureLevel &&',
-    replace: '',
-    killer: ofNodes,
-  },
-  {
     name: 'deletion: a replica goes although it is the catalog',
     find: 'partition !== catalogPartition && !namesNode(record, node)',
     replace: '!namesNode(record, node)',

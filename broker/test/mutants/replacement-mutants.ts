@@ -97,14 +97,8 @@ export const replacementMutants: readonly Mutant[] = [
   },
   {
     name: 'replacement: a leader counts on a deletion that frees nothing',
-    find: 'freedBytes ?? (isBelowFloor ? storedBytes : 0)',
-    replace: 'storedBytes',
-    killer: ofPauses,
-  },
-  {
-    name: 'replacement: a leader counts on the deletion of a follower of 0.8.0',
-    find: '(isBelowFloor ? storedBytes : 0)',
-    replace: 'storedBytes',
+    find: 'log.retainedBytes - freedBytes',
+    replace: 'log.retainedBytes - (hello.storedBytes ?? 0)',
     killer: ofPauses,
   },
   {

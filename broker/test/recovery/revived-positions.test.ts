@@ -117,10 +117,6 @@ function testCluster(title: string, body: (cluster: Cluster) => Promise<void>): 
       minInSync: 1,
       partitions: 1,
     });
-    await simulated.until(
-      'MQTT is enabled',
-      () => simulated.node('n1').runtime!.featureLevel.current > 1,
-    );
     await body(new Cluster(simulated));
   });
 }

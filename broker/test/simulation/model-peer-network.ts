@@ -33,8 +33,8 @@ export interface CallFaults {
   readonly brokenSnapshot: number;
 }
 
-/** Returns a process's clock reading and free disk space. */
-type SayVitals = () => Vitals;
+/** Returns a process's clocks and free disk space. Only a whole node has a `reach`. */
+type SayVitals = () => Omit<Vitals, 'reach' | 'health'> & { reach?: Vitals['reach'] | undefined };
 
 /** One process on the network. */
 interface Socket {
@@ -236,7 +236,8 @@ export class ModelPeerNetwork {
       const received = {
         heardAt: socket!.process.now,
         isCallable: !this.closedPorts.has(other),
-        reach,
+        reach: reach ?? { catalogEnd: 0, heard: [], uncallable: [] },
+        health: { runningMs: 0, problems: [] },
         pace,
       };
       vitals.set(other, { clock, machineClock, isConfirmed, isDisputed, freeBytes, ...received });

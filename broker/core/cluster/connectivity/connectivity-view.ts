@@ -16,8 +16,7 @@ export interface LivePeer {
   readonly heardAt: number;
   /** Whether calls to the peer get responses. They use another connection than the heartbeats. */
   readonly isCallable: boolean;
-  /** Undefined if the peer runs a release before 0.4.0. */
-  readonly reach: PeerConnectivity | undefined;
+  readonly reach: PeerConnectivity;
 }
 
 /** A node's knowledge of its cluster at one moment. */
@@ -43,13 +42,13 @@ export interface ConnectivityView {
 
 /** Whether one of this node's peers says that it receives from `node`. */
 export function isSeenByPeer({ peers }: ConnectivityView, node: string): boolean {
-  return [...peers.values()].some(({ reach }) => reach?.heard.includes(node));
+  return [...peers.values()].some(({ reach }) => reach.heard.includes(node));
 }
 
 /** A peer that this node can call, and that says that it can call `node`. */
 export function relayPeerTo({ peers }: ConnectivityView, node: string): string | undefined {
   for (const [peer, { isCallable, reach }] of peers) {
-    if (isCallable && reach?.heard.includes(node) && !reach.uncallable.includes(node)) {
+    if (isCallable && reach.heard.includes(node) && !reach.uncallable.includes(node)) {
       return peer;
     }
   }

@@ -121,7 +121,7 @@ export class IsolationDetector {
     const seen = [...peers.values()];
     const newest = {
       at: Math.max(...seen.filter(({ isCallable }) => isCallable).map(({ heardAt }) => heardAt)),
-      catalogEnd: Math.max(...seen.map(({ reach }) => reach?.catalogEnd ?? 0)),
+      catalogEnd: Math.max(...seen.map(({ reach }) => reach.catalogEnd)),
     };
     // A busy catalog is always a little ahead at some peer. So a target stays until it is reached,
     // or too old to help.
@@ -165,11 +165,7 @@ function obstacleIn(around: ConnectivityView): IsolationReason | undefined {
  */
 function mayCommitUnseen(around: ConnectivityView): boolean {
   const { catalog, others, peers, overdue } = around;
-  // An older peer does not say which nodes it sees.
-  if (
-    catalog?.leader === undefined ||
-    [...peers.values()].some(({ reach }) => reach === undefined)
-  ) {
+  if (catalog?.leader === undefined) {
     return false;
   }
   const isSeen = (node: string) => peers.has(node) && !overdue?.includes(node);

@@ -47,7 +47,7 @@ export class LinkMonitor {
     );
     const uncallable = [...peers].filter(([, { isCallable }]) => !isCallable).map(([node]) => node);
     // A node that cannot call the controller gets its complaint there through its peers.
-    const uncallableForPeers = [...peers.values()].flatMap(({ reach }) => reach?.uncallable ?? []);
+    const uncallableForPeers = [...peers.values()].flatMap(({ reach }) => reach.uncallable);
     this.broken = [...unseen, ...uncallable];
     this.mustNotLead = new Set([
       ...this.broken,

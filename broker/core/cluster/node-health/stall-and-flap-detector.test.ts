@@ -19,8 +19,6 @@ class World {
   now = 0;
   isPaused: (now: number, node: string) => boolean = never;
   isCut: (now: number, link: string) => boolean = never;
-  /** The nodes of a release that reports nothing about its health. */
-  older: readonly string[] = [];
   isServing = true;
   /** Whether the nodes are short of CPU during their stalls, and not frozen. */
   isBusy = false;
@@ -67,7 +65,7 @@ class World {
       if (now - (received.get(peer)?.heardAt ?? now) > silentMs) {
         received.delete(peer);
       } else if (isLinked) {
-        received.set(peer, { heardAt: now, ...(!this.older.includes(peer) && { health }) });
+        received.set(peer, { heardAt: now, health });
       }
     }
     this.watches
@@ -168,11 +166,6 @@ const harmless: Readonly<Record<string, (world: World) => void>> = {
   'a node stalls again and again while it starts'(world) {
     world.isServing = false;
     world.isPaused = (now, node) => node === 'n1' && periodic(2_000, 3_000)(now);
-  },
-  'a node of an older release pauses, and cannot say so'(world) {
-    world.older = ['n3'];
-    world.isPaused = (now, node) => node === 'n3' && periodic(2_000, 6_000)(now);
-    world.watches.get('n3')!.check = () => {};
   },
   'a node is restarted again and again'(world) {
     for (let round = 0; round < 10; round++) {

@@ -26,8 +26,7 @@ export interface PeerHealth {
 /** The last heartbeat of a connected peer. */
 export interface Heartbeat {
   readonly heardAt: number;
-  /** Undefined if the peer runs a release before 0.5.0. */
-  readonly health?: PeerHealth | undefined;
+  readonly health: PeerHealth;
 }
 
 /** The state of this node's process at one moment. */
@@ -132,7 +131,7 @@ export class StallAndFlapDetector {
     const known = [...this.#peers].filter(
       ([name, { isSeen }]) => isSeen || this.isIntermittent(name, now),
     );
-    return new Map(known.map(([name, { health }]) => [name, health?.problems ?? []]));
+    return new Map(known.map(([name, { health }]) => [name, health.problems]));
   }
 
   /** Whether a series of stalls or link outages would explain that a peer does not respond now. */
@@ -141,8 +140,7 @@ export class StallAndFlapDetector {
     if (peer === undefined) {
       return false;
     }
-    const { problems = [] } = peer.health ?? {};
-    const ofPeer = problems.filter(
+    const ofPeer = peer.health.problems.filter(
       ({ kind, peer: end }) => kind === 'node_pauses' || end === this.#self,
     );
     const all = [
@@ -165,8 +163,7 @@ export class StallAndFlapDetector {
     const wasFrozen = stallMs - Math.max(busyMs, this.#checkMs) >= outageMsMin;
     const peers = [...this.#peers.values()].filter(({ isSeen }) => isSeen);
     return (
-      wasFrozen ||
-      (peers.length > 0 && peers.every(({ health }) => (health?.runningMs ?? 0) > calmMs))
+      wasFrozen || (peers.length > 0 && peers.every(({ health }) => health.runningMs > calmMs))
     );
   }
 
@@ -177,7 +174,7 @@ export class StallAndFlapDetector {
     if (known === undefined || known.isSeen) {
       return;
     }
-    const bothRanMs = Math.min(heardAt - this.#runningSince, health?.runningMs ?? 0);
+    const bothRanMs = Math.min(heardAt - this.#runningSince, health.runningMs);
     if (bothRanMs > heardAt - known.heardAt + afterStallMs) {
       outages.add(known.heardAt, heardAt);
     }

@@ -19,7 +19,7 @@ const record: PartitionRecord = {
   nonce: '',
 };
 const nodes = registered('n1', 'n2', 'n3', 'n4', 'n5');
-const moved = { node: 'n1', partition: 1, record, replicationFactor: 3, featureLevel: 10, nodes };
+const moved = { node: 'n1', partition: 1, record, replicationFactor: 3, nodes };
 const changed = (changes: Partial<PartitionRecord>) => ({ record: { ...record, ...changes } });
 
 test('a replica may be deleted when other nodes have the whole partition', () => {
@@ -28,7 +28,6 @@ test('a replica may be deleted when other nodes have the whole partition', () =>
 
 const reasons: Record<string, Partial<StoredReplica>> = {
   'it is the catalog': { partition: 0 },
-  'the cluster is at feature level 9': { featureLevel: 9 },
   'its node is a replica': { node: 'n3' },
   'its node is only named as the leader': changed({ leader: 'n1' }),
   'its node is only named as a member': changed({ inSync: members('n1', 'n2', 'n3', 'n4') }),

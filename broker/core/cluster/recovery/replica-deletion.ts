@@ -1,4 +1,3 @@
-import { deletionFeatureLevel } from '../../../../proto/log/feature-level.ts';
 import { catalogPartition } from '../../../../proto/log/partition-hash.ts';
 import { namesNode, type PartitionRecord } from '../replica/partition-record.ts';
 import type { CoordinatorView } from './store-admission.ts';
@@ -10,7 +9,6 @@ export interface StoredReplica {
   readonly record: PartitionRecord;
   /** The cluster's replication factor. */
   readonly replicationFactor: number;
-  readonly featureLevel: number;
   /** The registered nodes. */
   readonly nodes: CoordinatorView['nodes'];
 }
@@ -20,13 +18,12 @@ export interface StoredReplica {
  * rule 58). The caller must still prove that the record is current.
  */
 export function mayDeleteReplica(replica: StoredReplica): boolean {
-  const { node, partition, record, replicationFactor, featureLevel, nodes } = replica;
+  const { node, partition, record, replicationFactor, nodes } = replica;
   const liveMembers = record.inSync.filter(
     (member) => nodes.get(member.node)?.storageId === member.storageId,
   );
 
   return (
-    featureLevel >= deletionFeatureLevel &&
     partition !== catalogPartition &&
     !namesNode(record, node) &&
     record.target === undefined &&

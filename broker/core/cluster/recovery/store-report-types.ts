@@ -32,7 +32,7 @@ export interface ReportedEpoch extends LeaderEpochStart {
 /** The result of applying all entries of a replica. */
 export interface ReplicaContent {
   readonly definitions: readonly ReportedDefinition[];
-  /** In the catalog: the MQTT sessions that queue messages. Older releases leave them out. */
+  /** In the catalog: the MQTT sessions that queue messages. */
   readonly sessions?: readonly ReportedDefinition[];
   /** In a data partition: the catalog offset up to which its definitions are complete. */
   readonly catalogApplied: number;

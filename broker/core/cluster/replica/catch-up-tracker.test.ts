@@ -183,7 +183,13 @@ test('the backoff between snapshots grows up to five minutes, and ends when comm
 test('a follower waits half a second after a snapshot that failed', () => {
   const rig = new ReplicaRig('c');
   const { attempt } = helloIn(rig.read());
-  rig.receive('a', { type: 'tooFarBehind', attempt, leaderEpoch: 1, differsFrom: 0 });
+  rig.receive('a', {
+    type: 'tooFarBehind',
+    attempt,
+    leaderEpoch: 1,
+    differsFrom: 0,
+    partitionBytes: 0,
+  });
 
   assert.equal(sent(rig.input({ type: 'installed', log: logOf(emptyLog) })), []);
   assert.equal(sent(rig.pass(501)), [['a', 'hello']]);

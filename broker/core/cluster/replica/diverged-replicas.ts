@@ -53,7 +53,7 @@ export class DivergedReplicas {
   }
 
   /** The offset up to which a follower's log is committed, by its own word or a diverged one's. */
-  committedIn({ starts, end, committed = 0 }: Hello): number {
+  committedIn({ starts, end, committed }: Hello): number {
     const epochs = new EpochStarts(starts);
     const proven = [...this.#logs.values()].map((other) =>
       epochs.matchEnd(end, new EpochStarts(other.starts), other.committed),

@@ -85,7 +85,8 @@ function afterRestart(
   rig.machine.log.committedBefore = 4;
   const { attempt } = helloIn(rig.read({ leader: 'c', leaderEpoch: 2 }));
   rig.disk();
-  return rig.receive('c', { ...response, attempt, leaderEpoch: 2 });
+  const fields = { attempt, leaderEpoch: 2, partitionBytes: 0 };
+  return rig.receive('c', { ...response, ...fields });
 }
 
 const refusedCut = [

@@ -42,8 +42,8 @@ export class FollowerRole {
    * (docs/internals/replication.md, rule 15).
    */
   #committed = 0;
-  /** The partition's size when the last snapshot began, if the leader reported it. */
-  #partitionBytes: number | undefined;
+  /** The partition's size when the last snapshot began. */
+  #partitionBytes = 0;
   #cancelled: CancelledSnapshot | undefined;
 
   constructor(context: ReplicaContext) {
@@ -120,7 +120,7 @@ export class FollowerRole {
 
     const heldUpUntil = Math.min(this.#heldUpAt, this.#helloAt + heldUpMsMax);
     const waitsSince = Math.max(this.#helloAt, heldUpUntil);
-    // A leader of an older release responds to each hello of a diverged replica with entries.
+    // A diverged replica waits for an operator, so it asks less often.
     const waitMs = this.hasDiverged ? settings.restingMs : settings.helloMs;
     const isOverdue = this.#stage !== 'streaming' && now - waitsSince > waitMs;
 
@@ -186,7 +186,10 @@ export class FollowerRole {
    * the leader.
    */
   installed(log: PartitionLog | undefined, cancelledFreeBytes?: number): void {
-    this.#cancelled = cancelledSnapshot(cancelledFreeBytes, this.#partitionBytes);
+    this.#cancelled =
+      cancelledFreeBytes === undefined
+        ? undefined
+        : { freeBytes: cancelledFreeBytes, partitionBytes: this.#partitionBytes };
 
     const hasFailed = log !== undefined && log.writeEnd <= this.#context.log.writeEnd;
     log?.keepEpochOf(this.#context.log);
@@ -381,15 +384,4 @@ export class FollowerRole {
     const cancelled = this.#cancelled;
     return { freeBytes, storedBytes, freedBytes, ...(cancelled && { cancelled }) };
   }
-}
-
-/** Describes a cancelled snapshot. Undefined if either number is unknown. */
-function cancelledSnapshot(
-  freeBytes: number | undefined,
-  partitionBytes: number | undefined,
-): CancelledSnapshot | undefined {
-  if (freeBytes === undefined || partitionBytes === undefined) {
-    return undefined;
-  }
-  return { freeBytes, partitionBytes };
 }

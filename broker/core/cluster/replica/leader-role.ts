@@ -136,7 +136,7 @@ export class LeaderRole {
 
   hello(from: string, hello: Hello): void {
     const { log } = this.#context;
-    const { attempt, storageId, starts, committed = 0 } = hello;
+    const { attempt, storageId, starts, committed } = hello;
     const end = log.epochs.matchEnd(log.writeEnd, new EpochStarts(starts), hello.end);
 
     const lacksCommitted = end < this.divergences.committedIn(hello);

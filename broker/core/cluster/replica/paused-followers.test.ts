@@ -215,7 +215,7 @@ test('a paused replica that has moved away is no longer reported', () => {
   assert.equal(rig.paused, []);
 });
 
-test('a follower of an older release, which reports no space, is never paused', () => {
+test('a follower that does not know its free space is never paused', () => {
   const rig = new Leader(['a', 'b'], 100).commit(101);
   assert.equal(sent(rig.receive('c', helloFrom('c', { end: 1, starts }))), [['c', 'matched']]);
   rig.pass(1);
@@ -373,18 +373,6 @@ test('the old replica counts as free space only if its deletion frees that', () 
 
   assert.equal(outcome({}), ['tooFarBehind']);
   assert.equal(outcome({ freedBytes: 0 }), []);
-});
-
-test('the replica of a follower of 0.8.0 counts as free space only below the floor', () => {
-  const outcome = (rig: Leader) => {
-    rig.input({ type: 'disconnected', node: 'b' });
-    const space = { freeBytes: 40 * MiB, storedBytes: 40 * MiB };
-    return sent(rig.receive('c', helloFrom('c', { end: 1, starts, ...space })));
-  };
-
-  assert.equal(outcome(afterPurge(['a', 'b'], 8)), [['c', 'tooFarBehind']]);
-  assert.equal(outcome(afterPurge(['a', 'b'], 9)), []);
-  assert.equal(outcome(belowFloor(48)), [['c', 'tooFarBehind']]);
 });
 
 const cancelled = { freeBytes: 200 * MiB, partitionBytes: 100 * MiB };

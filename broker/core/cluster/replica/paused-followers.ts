@@ -89,7 +89,7 @@ export class PausedFollowers {
    */
   plan(node: string, hello: Hello, end: number, isServing: boolean): HelloPlan {
     const { log, now } = this.#context;
-    const { storageId, freeBytes } = hello;
+    const { storageId, freeBytes, freedBytes = 0 } = hello;
     const pausedAt = this.#pausedAt.get(node);
     this.#pausedAt.delete(node);
     if (freeBytes === undefined || this.#view.holds({ node, storageId })) {
@@ -103,7 +103,7 @@ export class PausedFollowers {
       return 'resume';
     }
 
-    const growthBytes = log.retainedBytes - freedBytesOf(hello, isBelowFloor);
+    const growthBytes = log.retainedBytes - freedBytes;
     const fits = growthBytes <= headroom && this.#mayTrySnapshot(node, hello);
     if (fits && (isBelowFloor || this.#lacksMembers)) {
       return 'replace';
@@ -218,12 +218,4 @@ export class PausedFollowers {
   get #workingMembers(): InSyncMember[] {
     return this.#followers.working(this.#view.record.inSync);
   }
-}
-
-/**
- * The space that the deletion of a follower's replica frees. A follower of 0.8.0 does not report
- * whether it has a binary log. So its replica counts only if it needs a snapshot anyway.
- */
-function freedBytesOf({ freedBytes, storedBytes = 0 }: Hello, isBelowFloor: boolean): number {
-  return freedBytes ?? (isBelowFloor ? storedBytes : 0);
 }

@@ -26,8 +26,8 @@ export type PeerMessage =
        * there is none.
        */
       readonly differsFrom: number;
-      /** The partition's size, for `CancelledSnapshot`. Releases before 0.9.0 leave it out. */
-      readonly partitionBytes?: number;
+      /** The partition's size, for `CancelledSnapshot`. */
+      readonly partitionBytes: number;
     }
   /** The follower lacks entries that it once acknowledged. */
   | {
@@ -65,8 +65,7 @@ export type PeerMessage =
 
 /**
  * A follower's handshake with the leader: its log's end offset and leader epochs. The response
- * repeats its unique id, so that a late response is recognised. Releases before 0.8.0 leave out the
- * optional fields.
+ * repeats its unique id, so that a late response is recognised.
  */
 export interface Hello {
   readonly type: 'hello';
@@ -77,14 +76,14 @@ export interface Hello {
   readonly end: number;
   readonly starts: readonly LeaderEpochStart[];
   /** The offset below which the follower knows its log to be committed. */
-  readonly committed?: number;
+  readonly committed: number;
   /** The free space of the follower's store. Absent if it is unknown, and in the catalog. */
   readonly freeBytes?: number;
   /** The estimated size of the follower's replica. It comes with `freeBytes`. */
   readonly storedBytes?: number;
-  /** The space that the deletion of that replica would free. Releases before 0.9.0 leave it out. */
+  /** The space that the deletion of that replica would free. */
   readonly freedBytes?: number;
-  /** The follower's last snapshot, if that did not fit. Releases before 0.9.0 leave it out. */
+  /** The follower's last snapshot, if that did not fit. */
   readonly cancelled?: CancelledSnapshot;
 }
 

@@ -103,6 +103,7 @@ export const sent = (effects: readonly ReplicaEffect[]) =>
 
 export const helloFrom = (node: string, changes: Partial<Hello> = {}): Hello => ({
   type: 'hello',
+  committed: 0,
   attempt: `${node}-1:1`,
   leaderEpoch: 1,
   storageId: `${node}-store`,

@@ -84,7 +84,7 @@ const spaceUnknown = optionalString({
 
 export const Cluster = component('Cluster', {
   id: Type.String(),
-  node: optionalString({ description: 'The node whose view this is. Absent from older nodes' }),
+  node: optionalString({ description: 'The node whose view this is' }),
   coordinator: Type.String({ description: '`standalone`, or the scheme of its URL' }),
   coordinatorReachable: Type.Boolean({
     description:
@@ -97,21 +97,21 @@ export const Cluster = component('Cluster', {
         up: Type.Boolean(),
       }),
       {
-        description: 'The servers of ZooKeeper, if there are several. Absent from older nodes',
+        description: 'The servers of ZooKeeper, if there are several',
       },
     ),
   ),
   controller: optionalString({ description: 'The node that elects leaders and places replicas' }),
   featureLevel: optionalInteger({
     minimum: 1,
-    description: 'Rises when all nodes offer a higher level. Absent from older nodes',
+    description: 'Rises when all nodes offer a higher level',
   }),
   /** Number of data partitions. The SDK needs it to compute the partition of a queue. */
   partitionCount: Counter,
   copies: optionalInteger({
     minimum: 0,
     description:
-      'Replicas that each partition should have. A node that is down counts until it is drained. Absent from older nodes',
+      'Replicas that each partition should have. A node that is down counts until it is drained',
   }),
   underReplicated: Type.Integer({
     minimum: 0,
@@ -119,12 +119,12 @@ export const Cluster = component('Cluster', {
       'Partitions that lack an in-sync replica, or a leader. The new replica of a move counts too',
   }),
   openMoves: optionalCount(
-    'Partitions whose replicas are moving. Absent while a partition has no leader, and from older nodes',
+    'Partitions whose replicas are moving. Absent while a partition has no leader',
   ),
   refusingSends: optionalInteger({
     minimum: 0,
     description:
-      'Data partitions that refuse sends because they have no leader, too few live replicas or no disk space. Absent from older nodes',
+      'Data partitions that refuse sends because they have no leader, too few live replicas or no disk space',
   }),
   nodes: Type.Array(
     exactObject({
@@ -267,23 +267,21 @@ const settings = {
     Type.Integer({
       minimum: limits.historyMsMin,
       maximum: limits.historyMsMax,
-      description:
-        'How long finished messages and their results are kept. A change needs feature level 7',
+      description: 'How long finished messages and their results are kept',
     }),
   ),
   historyBytes: Type.Optional(
     Type.Integer({
       minimum: limits.historyBytesMin,
       maximum: limits.historyBytesMax,
-      description:
-        'The maximum size of finished messages and results in each partition. A change needs feature level 7',
+      description: 'The maximum size of finished messages and results in each partition',
     }),
   ),
   copies: optionalInteger({
     minimum: 1,
     maximum: replicationFactorMax,
     description:
-      'The replication factor: the number of replicas of each partition. It can only rise, up to the number of running nodes. A change needs feature level 8',
+      'The replication factor: the number of replicas of each partition. It can only rise, up to the number of running nodes',
   }),
 };
 const names = exactObject({

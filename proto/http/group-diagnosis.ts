@@ -63,8 +63,7 @@ const FailureCause = exactObject({
 });
 
 const causes = Type.Array(FailureCause, {
-  description:
-    'The most common causes. Absent without permission to read the messages, and below feature level 7',
+  description: 'The most common causes. Absent without permission to read the messages',
 });
 
 const WaitFinding = exactObject({
@@ -106,8 +105,7 @@ const WaitFinding = exactObject({
 });
 
 const findings = Type.Array(WaitFinding, {
-  description:
-    'The strongest first. Absent without permission to read the messages, and below feature level 8',
+  description: 'The strongest first. Absent without permission to read the messages',
 });
 
 /** The fields of an `Incident`. */

@@ -14,7 +14,7 @@ export interface CatchUpProgress {
   readonly stopped?: StopReason | undefined;
   /**
    * The offset from which a diverged replica and its leader both have committed entries of their
-   * own. Undefined while the leader has none, and in releases before 0.9.0.
+   * own. Undefined while the leader has none.
    */
   readonly divergedFrom?: number | undefined;
 }

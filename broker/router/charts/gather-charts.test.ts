@@ -4,8 +4,6 @@ import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
 import { refusalOf } from '../../test/rig/refusal-of.ts';
 import type { MessageToSend } from '../messages/message-types.ts';
-import { NodeRouter } from '../node-router.ts';
-import { override } from '../test/override.ts';
 
 const ann = { user: 'ann', admin: false };
 const bob = { user: 'bob', admin: false };
@@ -79,8 +77,8 @@ scenario(
     clock.tick(2_000);
     await router.queues.purge(ann, 'q', 'waiting');
     clock.tick(1_000);
-    for (const of of [q, undefined]) {
-      assert.is(await rig.last(5, ann, of), '/// 5/5/0/0 3/0/2/1 3/0/0/0 0/0/0/0');
+    for (const group of [q, undefined]) {
+      assert.is(await rig.last(5, ann, group), '/// 5/5/0/0 3/0/2/1 3/0/0/0 0/0/0/0');
     }
     const { marks } = await router.overview.history(ann, { span: '1d' });
     assert.equal(
@@ -167,16 +165,6 @@ scenario(
     assert.is(await last(2, admin), '12/12/0/0 0/0/0/0');
   },
 );
-
-scenario("under an older leader, the history comes from this node's replica", async (rig) => {
-  await rig.router.createQueue(ann, 'q', {});
-  await rig.send(3);
-  rig.clock.tick(1_000);
-  const query = (runner: never, { history, ...known }: Record<string, unknown>) =>
-    rig.runtime.query(runner, known as never);
-  const old = tools({ ...rig, router: new NodeRouter(override(rig.runtime, { query }), 'memory') });
-  assert.is(await old.last(1, ann, q), '3/3/0/0');
-});
 
 scenario(
   'a queue reports the median and p99 of the time from send to ack, and forgets old acks',

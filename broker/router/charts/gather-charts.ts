@@ -129,15 +129,14 @@ async function askPartitions(
     const request = { ...period, id: record?.id, hidden: hidden?.get(port) };
     const response = await survey.ask(port, chartQuery(request));
     const state = runtime.runner(port.partition)?.log.state;
-    if (response?.history || state === undefined) {
+    if (response !== undefined || state === undefined) {
       return response?.history;
     }
-    // An older leader keeps no chart data. Without any leader, nothing is known after the newest
-    // entry on this node.
+    // Without a leader, nothing is known after the newest entry on this node.
     const newest = Math.max(
       ...runtime.queueRunners.map(({ log }) => chartsOf(log.state)?.total.second ?? 0),
     );
-    return chartPart(state, request, response ? runtime.now : newest * 1000);
+    return chartPart(state, request, newest * 1000);
   });
   return { parts: await Promise.all(asked), missingPartitions: survey.missing.size };
 }

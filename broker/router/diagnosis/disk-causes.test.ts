@@ -23,11 +23,10 @@ const stoppedOnN3 = (stopped: StopReason, partition = 1) => ({
 function causesOf(
   changes: Record<string, Partial<ClusterNode>>,
   partitions: readonly object[] = [],
-  featureLevel = 11,
 ): string[] {
   const names = new Set([...three, ...Object.keys(changes)]);
   const nodes = [...names].map((name) => ({ name, live: true, ...changes[name] }));
-  const view = { node: 'n1', coordinatorReachable: true, featureLevel, nodes, partitions };
+  const view = { node: 'n1', coordinatorReachable: true, nodes, partitions };
 
   return nodeCauses(view as unknown as ClusterView, [], false).map(({ subject }) =>
     [`${subject.title}.`, ...(subject.details ?? []), subject.advice].join(' '),
@@ -58,11 +57,6 @@ test('a paused replica on a node above the minimum is one cause, which names the
   assert.is(causes.length, 1);
   assert.match(causes[0]!, /^The disk of n3 is too full for the backlog.*purge a backlog/);
   assert.not.match(causes[0]!, 'The events');
-});
-
-test('below feature level 11, no replacement of a paused replica is promised', () => {
-  const [cause] = causesOf({ n3: { freeBytes: 0 } }, [stoppedOnN3('paused')], 10);
-  assert.not.match(cause!, 'minutes');
 });
 
 test('a drain is suggested only if another node can take the replicas', () => {

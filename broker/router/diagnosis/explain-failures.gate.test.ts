@@ -357,27 +357,4 @@ test('only readers learn values, errors, processes and their counts', () =>
     assert.is(await refusalOf(queues.workers(publisher, 'q')), 'forbidden');
   }));
 
-test('below feature level 7, nothing is compared and no process is passed on', () =>
-  withRuntime(
-    async (rig) => {
-      const { send, work, take, why } = tools(rig);
-      await rig.router.createQueue(ann, 'q', { leaseMs: 1_000 });
-      await send(90);
-      await work(rejectYen);
-      await send(1);
-      await take(1, 'web-9:1');
-      rig.clock.tick(3_000);
-      assert.equal(
-        (await why()).map(({ cause, causes }) => [cause, causes]),
-        [
-          ['dead_letters', undefined],
-          ['held_too_long', undefined],
-        ],
-      );
-      assert.not.match(JSON.stringify(await why()), 'web-9');
-      assert.is(await refusalOf(rig.router.queues.workers(ann, 'q')), 'upgrade_needed');
-    },
-    { maxFeatureLevel: 6 },
-  ));
-
 test.run();

@@ -1,7 +1,3 @@
-import {
-  comparisonFeatureLevel,
-  exactSearchFeatureLevel,
-} from '../../../proto/log/feature-level.ts';
 import { movedCount } from '../../../proto/shared/diagnosis/groups/failed-attempt-rules.ts';
 import { findingRankOf, type Reason } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
@@ -19,16 +15,12 @@ import type { CatalogService } from '../catalog-service.ts';
 import type { LeaderSurvey } from '../lists/leader-survey.ts';
 import type { PartitionPort } from '../partition-ports.ts';
 
-/**
- * Whether every leader has the data of a comparison, and the actor may see values, errors and
- * worker names.
- */
+/** Whether the actor may see the values, errors and worker names of a comparison. */
 export const mayCompare = (
   catalog: CatalogService['state'],
   actor: Actor,
   record: GroupRecord,
-): boolean =>
-  catalog.featureLevel >= comparisonFeatureLevel && isAllowed(catalog, actor, 'browse', record);
+): boolean => isAllowed(catalog, actor, 'browse', record);
 
 /**
  * Adds the causes and their comparisons to the reasons `failing` and `dead_letters`. The reasons
@@ -108,8 +100,8 @@ async function gatherSamples(survey: LeaderSurvey, record: GroupRecord): Promise
     failed ? 'failing' : 'quiet',
   );
   const total = sumOf(failing, ({ failed }) => failed);
-  const withExactTerms = survey.catalog.state.featureLevel >= exactSearchFeatureLevel;
-  const query = { type: 'failureSample', group: record.id, withExactTerms } as const;
+  // A leader of 0.9.0 leaves out some traits unless it is asked for exact terms.
+  const query = { type: 'failureSample', group: record.id, withExactTerms: true } as const;
   const asked = failing.map(({ port, failed }) =>
     askIfDefined(survey, port, { ...query, share: failed / total }),
   );

@@ -1,4 +1,3 @@
-import { waitSampleFeatureLevel } from '../../../proto/log/feature-level.ts';
 import {
   isWaitReason,
   withWaitFindings,
@@ -30,9 +29,9 @@ export async function explainWaits(
   record: GroupRecord,
   reasons: readonly Reason[],
 ): Promise<readonly Reason[]> {
-  const { state, runtime } = survey.catalog;
+  const { runtime } = survey.catalog;
   const waits = reasons.filter(isWaitReason);
-  if (waits.length === 0 || state.featureLevel < waitSampleFeatureLevel) {
+  if (waits.length === 0) {
     return reasons;
   }
 

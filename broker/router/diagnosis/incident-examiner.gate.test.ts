@@ -4,7 +4,6 @@ import { limits } from '../../../proto/limits.ts';
 import { Entry } from '../../../proto/log/protobuf-types.ts';
 import type { Reason } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
-import { refusalOf } from '../../test/rig/refusal-of.ts';
 import {
   ann,
   type Builds,
@@ -382,19 +381,5 @@ test('a write that lacks replicas is skipped, and made up for later', () =>
     await q.pass(5_000);
     assert.is((await q.incidents())[0]!.sentence, 'Late by up to 10s: no consumers.');
   }));
-
-test('below feature level 9 nothing is recorded, and the comparison is made on demand', () =>
-  withRuntime(
-    async (rig) => {
-      await rig.router.createQueue(ann, 'q', {});
-      const q = buildsOf(rig);
-      await flood(q);
-
-      assert.equal(stored(rig), []);
-      assert.equal(searchesOf(await q.why({ recorded: true })), ['json.project:wonka']);
-      assert.is(await refusalOf(q.incidents()), 'upgrade_needed');
-    },
-    { maxFeatureLevel: 8 },
-  ));
 
 test.run();

@@ -30,7 +30,6 @@
 // difference between the group and its record.
 
 import { limits } from '../../../proto/limits.ts';
-import { incidentsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { FailureCause } from '../../../proto/shared/diagnosis/comparison/failure-cause-types.ts';
 import { failuresQuietMs } from '../../../proto/shared/diagnosis/groups/failed-attempt-rules.ts';
 import { changesIn } from '../../../proto/shared/diagnosis/groups/load-change-facts.ts';
@@ -147,9 +146,8 @@ export class IncidentExaminer {
   }
 
   get #mayWrite(): boolean {
-    const { runtime, state } = this.#catalog;
-    const hasLevel = state.featureLevel >= incidentsFeatureLevel;
-    return hasLevel && !runtime.notServing && !runtime.isStoreUnavailable;
+    const { runtime } = this.#catalog;
+    return !runtime.notServing && !runtime.isStoreUnavailable;
   }
 
   /** Starts a task, unless one of its kind runs. `charge` gets the CPU time that it has used. */
@@ -211,7 +209,7 @@ export class IncidentExaminer {
       await timeSlicer.giveWay();
       await this.#write(runner, () => tidyingIn(catalog, runner));
       await timeSlicer.giveWay();
-      await this.#write(runner, () => changesOf(catalog, runner));
+      await this.#write(runner, () => changesOf(runner));
     });
     await Promise.all(updates);
 
@@ -302,12 +300,12 @@ function tidyingIn(catalog: CatalogService, { log }: QueueRunner): IncidentChang
 }
 
 /** The differences between the open trouble of a partition and its records. */
-function changesOf({ state }: CatalogService, runner: QueueRunner): IncidentChange[] {
+function changesOf(runner: QueueRunner): IncidentChange[] {
   const open = TroubleTracker.of(runner);
   const { groups, incidents } = runner.log.state;
   const troubled = [...open.groups.keys()].flatMap((id) => groups.get(id) ?? []);
   return [...new Set([...incidents.groups, ...troubled])].flatMap((group) =>
-    incidentChangesFor(group, open.get(group.id), state.featureLevel),
+    incidentChangesFor(group, open.get(group.id)),
   );
 }
 

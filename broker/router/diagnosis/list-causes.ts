@@ -121,7 +121,7 @@ function listNodeCauses(
     list.add(subject);
   }
 
-  const selected = runAllSteps(selectCauses(list, query));
+  const selected = runAllSteps(selectCauses(list, query, () => ({ effect: 'none' })));
   return { ...selected, sampled: 0, missingPartitions: ports.all.length };
 }
 
@@ -129,7 +129,7 @@ function listNodeCauses(
 function* selectCauses(
   list: CauseCollector,
   { cause: wanted, byIncident, limit = limits.causesListed }: BrokerCausesQuery,
-  annotationsOf?: FindingAnnotationsOf,
+  annotationsOf: FindingAnnotationsOf,
 ) {
   const all = list.sorted();
   if (byIncident && wanted === undefined) {

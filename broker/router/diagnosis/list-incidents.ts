@@ -1,6 +1,5 @@
 import type { BrokerIncidentsQuery } from '../../../proto/http/incidents.ts';
 import { limits } from '../../../proto/limits.ts';
-import { incidentsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type {
   BrokerIncident,
   BrokerIncidents,
@@ -46,14 +45,14 @@ export function retainedIncidents(
     .map((incident) => (mustBeErased(incident, keeping) ? withoutFindings(incident) : incident));
 }
 
-/** The records of a group. Empty below their feature level, or if their leader does not respond. */
+/** The records of a group. Empty if their leader does not respond. */
 export async function askForIncidentRecords(
   survey: LeaderSurvey,
   record: GroupRecord,
 ): Promise<StoredIncident[]> {
   const { catalog } = survey;
   const [first] = catalog.ports.ofRecord(record);
-  if (first === undefined || catalog.state.featureLevel < incidentsFeatureLevel) {
+  if (first === undefined) {
     return [];
   }
   const [part] = (await survey.ask(first, { type: 'incidents', group: record.id })) ?? [];
@@ -68,7 +67,6 @@ export function listIncidents(
   name: string,
 ): Promise<Incident[]> {
   return catalog.use(actor, 'see', kind, name, async ({ record, ports: [first] }) => {
-    await catalog.runtime.featureLevel.ensure(incidentsFeatureLevel);
     const [part] = (await first?.query({ type: 'incidents', group: record.id })) ?? [];
 
     const mayRead = isAllowed(catalog.state, actor, 'browse', record);
@@ -86,7 +84,6 @@ export async function listBrokerIncidents(
   signal?: AbortSignal,
 ): Promise<BrokerIncidents> {
   catalog.mustServe();
-  await catalog.runtime.featureLevel.ensure(incidentsFeatureLevel);
   const survey = new LeaderSurvey(catalog, undefined, signal);
   const asked = catalog.ports.all.map((port) => survey.ask(port, { type: 'incidents' }));
   const parts = (await Promise.all(asked)).flatMap((response) => response ?? []);

@@ -21,10 +21,7 @@ interface GroupError extends Pick<ErrorCount, 'id' | 'error'> {
 /** Whether a count stands for a recent error, whose messages are ready again or acked. */
 const isWithoutMessages = ({ retrying, dead }: ErrorCount): boolean => retrying + dead === 0;
 
-/**
- * Merges the errors that a group's partitions have counted. Empty if a leader is too old to count
- * them.
- */
+/** Merges the errors that a group's partitions have counted. Empty unless all have counted them. */
 export function errorsOfGroup(
   parts: readonly GroupPart[],
   reasons: readonly Reason[],

@@ -145,7 +145,7 @@ test('the retry of a stored send is no ignored duplicate', () =>
     assert.not('duplicates' in (await router.getQueue(ann, 'q')));
   }));
 
-test('a topic counts its duplicates, and shows no sum while an older release leads a part', () =>
+test('a topic counts its duplicates, and shows no sum while a partition has not counted', () =>
   withRuntime(async (rig) => {
     await rig.router.topics.create(ann, 'shop', { partitions: 3 });
     await tools(rig, 'subscription').send(5, { key: 'one', dedupId: 'job' });
@@ -153,8 +153,8 @@ test('a topic counts its duplicates, and shows no sum while an older release lea
 
     const query = async (runner: never, asked: never) => {
       const parts = (await rig.runtime.query(runner, asked)) as { duplicates: { count: number } }[];
-      return parts.map(({ duplicates, ...old }) =>
-        duplicates.count ? { ...old, duplicates } : old,
+      return parts.map(({ duplicates, ...rest }) =>
+        duplicates.count ? { ...rest, duplicates } : rest,
       );
     };
     const mixed = new NodeRouter(override(rig.runtime, { query }), 'memory');

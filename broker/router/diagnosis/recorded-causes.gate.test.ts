@@ -111,24 +111,16 @@ for (const lateAfterMs of [-1, 70_000]) {
     ));
 }
 
-for (const [maxFeatureLevel, kinds] of [
-  [10, ['backlog']],
-  [9, []],
-] as const) {
-  test(`a flood that never turns late leaves no record at feature level ${maxFeatureLevel}`, () =>
-    withRuntime(
-      async (rig) => {
-        await rig.router.createQueue(ann, 'q', {});
-        const q = buildsOf(rig);
-        await q.work(60);
-        await floodSlowly(q, 40);
-        assert.equal(storedKinds(rig), kinds);
+test('a flood that never turns late leaves no record', () =>
+  withRuntime(async (rig) => {
+    await rig.router.createQueue(ann, 'q', {});
+    const q = buildsOf(rig);
+    await q.work(60);
+    await floodSlowly(q, 40);
+    assert.equal(storedKinds(rig), ['backlog']);
 
-        await drain(q);
-        assert.equal(storedKinds(rig), []);
-      },
-      { maxFeatureLevel },
-    ));
-}
+    await drain(q);
+    assert.equal(storedKinds(rig), []);
+  }));
 
 test.run();

@@ -91,7 +91,7 @@ test('a quiet queue with runnable messages gets metrics beside the busiest one',
     assert.equal(names, ['busy', 'q', 'private']);
   }));
 
-test('the runnable count is left out if an older leader has postponed messages', () => {
+test('the runnable count is left out if a partition with postponed messages does not know it', () => {
   const runnableOf = (...parts: Partial<GroupPart>[]) =>
     postponementFieldsOf(parts as GroupPart[]).runnable;
 

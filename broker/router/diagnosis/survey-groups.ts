@@ -1,6 +1,5 @@
 // The examiner's survey: it gives each group that is not plainly healthy the verdict of `why`.
 
-import { incidentsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { verdictOf } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import {
@@ -70,7 +69,7 @@ async function suspectsOf(survey: LeaderSurvey, led: ReadonlyMap<QueueRunner, Tr
   const { state, ports, fullQuotaTracker } = catalog;
 
   // A subscription may be in trouble in a partition of another node, while its first one is calm.
-  const asksOthers = state.subscriptions.size > 0 && state.featureLevel >= incidentsFeatureLevel;
+  const asksOthers = state.subscriptions.size > 0;
   const asked = ports.all.map((port) => {
     if (port.lacksLeader) {
       survey.missing.add(port);

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
+import type { RuntimeRig } from '../../runtime/test/with-runtime.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';
 import { ann, buildsOf, flood, metricsOf, withQueue } from '../test/troubled-queue.ts';
 import { troubledNamedMax } from './unhealthy-group-metrics.ts';
@@ -59,16 +59,6 @@ test('a queue is late although its record cannot be stored, and the record keeps
     await q.pass(600_000);
     assert.is(Date.parse((await q.incidents())[0]!.since), sentAt + 60_000);
   }));
-
-test('a queue is late below the feature level of records', () =>
-  withRuntime(
-    async (rig) => {
-      await rig.router.createQueue(ann, 'q', {});
-      await flood(buildsOf(rig));
-      assert.equal(await troubleOf(rig), [true, 'falling_behind']);
-    },
-    { maxFeatureLevel: 8 },
-  ));
 
 test('a queue turns late while the store is unavailable, and the survey counts as incomplete', () =>
   withQueue(async (q, rig) => {

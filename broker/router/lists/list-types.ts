@@ -124,10 +124,7 @@ export interface StatsView {
  * Diagnoses and lists also work while partitions have no leader.
  */
 export interface OverviewCalls {
-  /**
-   * `compare` adds the causes of failures, if the actor may read the messages and the cluster has
-   * feature level 7.
-   */
+  /** `compare` adds the causes of failures, if the actor may read the messages. */
   why(
     actor: Actor,
     kind: 'queue' | 'subscription',

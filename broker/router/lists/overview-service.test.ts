@@ -6,8 +6,6 @@ import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { type RuntimeRig, TestClock, withRuntime } from '../../runtime/test/with-runtime.ts';
 import { refusalOf } from '../../test/rig/refusal-of.ts';
 import type { MessageToSend } from '../messages/message-types.ts';
-import { NodeRouter } from '../node-router.ts';
-import { override } from '../test/override.ts';
 import type { ListRequest } from './list-types.ts';
 
 const ann = { user: 'ann', admin: false };
@@ -234,56 +232,46 @@ test('dead letters lead for an hour, also after a restart, and only readers see 
   }, node);
 });
 
-scenario(
-  'queues are sorted by trouble, searched and paged, also if older nodes lead',
-  async (rig) => {
-    for (const [name, count] of Object.entries({
-      'a.idle': 0,
-      'b.few': 1,
-      'c.many': 9,
-      'd.dead': 20,
-      'e.paused': 1,
-    })) {
-      await rig.queue(name, count, { lateAfterMs: 1 });
-    }
-    rig.clock.tick(10);
-    await rig.queue('f.full', 1, { maxLength: 1 });
-    await rig.reject('d.dead', 20);
-    await rig.router.queues.pause(ann, 'e.paused', true);
-    const query = (
-      runner: never,
-      { overview, symptoms, skipIdle, span, ...known }: Record<string, unknown>,
-    ) => rig.runtime.query(runner, known as never);
-    const old = tools({ router: new NodeRouter(override(rig.runtime, { query }), 'memory') });
-    for (const { names, list } of [rig, old]) {
-      assert.is(
-        await names({ sort: 'oldest', order: 'asc' }),
-        'a.idle d.dead f.full b.few c.many e.paused',
-      );
-      const sort = 'trouble';
-      assert.is(await names({ sort }), 'f.full d.dead e.paused c.many b.few a.idle');
-      assert.is(
-        await names({ sort, limit: 2, cursor: (await list({ sort, limit: 2 })).cursor! }),
-        'e.paused c.many',
-      );
-      assert.equal((await list({ sort, limit: 3, part: { around: 'c.many' } })).place, {
-        start: 2,
-        total: 6,
-      });
-      assert.is(await names({ sort: 'severity' }), 'd.dead f.full b.few c.many e.paused a.idle');
-      assert.is(await names({ sort, search: 'D  a !idle' }), 'd.dead e.paused');
-      for (const state of ['d.dead', 'e.paused', 'f.full']) {
-        assert.is(await names({ search: `is:${state.slice(2)}` }), state);
-      }
-      assert.is(
-        await names({ search: 'no:consumers !is:dead e', order: 'desc' }),
-        'e.paused b.few a.idle',
-      );
-    }
-    assert.equal((await old.list({ seconds: 1 })).items[0]!.traffic!.in, [null]);
-    assert.is(await refusalOf(rig.list({ search: 'is:sad' })), 'invalid_search');
-  },
-);
+scenario('queues are sorted by trouble, searched and paged', async (rig) => {
+  for (const [name, count] of Object.entries({
+    'a.idle': 0,
+    'b.few': 1,
+    'c.many': 9,
+    'd.dead': 20,
+    'e.paused': 1,
+  })) {
+    await rig.queue(name, count, { lateAfterMs: 1 });
+  }
+  rig.clock.tick(10);
+  await rig.queue('f.full', 1, { maxLength: 1 });
+  await rig.reject('d.dead', 20);
+  await rig.router.queues.pause(ann, 'e.paused', true);
+  const { names, list } = rig;
+  assert.is(
+    await names({ sort: 'oldest', order: 'asc' }),
+    'a.idle d.dead f.full b.few c.many e.paused',
+  );
+  const sort = 'trouble';
+  assert.is(await names({ sort }), 'f.full d.dead e.paused c.many b.few a.idle');
+  assert.is(
+    await names({ sort, limit: 2, cursor: (await list({ sort, limit: 2 })).cursor! }),
+    'e.paused c.many',
+  );
+  assert.equal((await list({ sort, limit: 3, part: { around: 'c.many' } })).place, {
+    start: 2,
+    total: 6,
+  });
+  assert.is(await names({ sort: 'severity' }), 'd.dead f.full b.few c.many e.paused a.idle');
+  assert.is(await names({ sort, search: 'D  a !idle' }), 'd.dead e.paused');
+  for (const state of ['d.dead', 'e.paused', 'f.full']) {
+    assert.is(await names({ search: `is:${state.slice(2)}` }), state);
+  }
+  assert.is(
+    await names({ search: 'no:consumers !is:dead e', order: 'desc' }),
+    'e.paused b.few a.idle',
+  );
+  assert.is(await refusalOf(rig.list({ search: 'is:sad' })), 'invalid_search');
+});
 
 scenario(
   'healthy queues keep their positions by severity, whatever their backlog',
@@ -298,24 +286,6 @@ scenario(
     assert.is(await names({ sort: 'severity' }), 'd a b c');
   },
 );
-
-test('before all nodes are upgraded, no leader is asked to sort by severity', () =>
-  withRuntime(
-    async (rig) => {
-      await tools(rig).queue('a', 0);
-      await tools(rig).queue('b', 1);
-      rig.clock.tick(61_000);
-      const query = (runner: never, asked: { overview?: { sort: string } }) => {
-        assert.is.not(asked.overview?.sort, 'severity');
-        return rig.runtime.query(runner, asked as never);
-      };
-      const { names } = tools({
-        router: new NodeRouter(override(rig.runtime, { query: query as never }), 'memory'),
-      });
-      assert.is(await names({ sort: 'severity' }), 'b a');
-    },
-    { maxFeatureLevel: 7 },
-  ));
 
 scenario(
   'a subscription is judged and charted over all its partitions',

@@ -1,4 +1,3 @@
-import { severitySortFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { GroupHealth } from '../../../proto/shared/diagnosis/groups/health-facts.ts';
 import { severityScore, troubleScore } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import {
@@ -84,8 +83,8 @@ type Selection = Omit<ListRequest, 'sort'> & {
 
 /**
  * Searches and sorts queues, subscriptions or topics for one page of a list. Partition leaders sort
- * their own queues, unless they are down or too old. Subscriptions and topics span partitions, so
- * this node sorts them.
+ * their own queues, unless they are down. Subscriptions and topics span partitions, so this node
+ * sorts them.
  */
 export class ResourceLister<K extends ResourceKind> {
   readonly #catalog: CatalogService;
@@ -210,15 +209,12 @@ export class ResourceLister<K extends ResourceKind> {
       return (window) => port.query({ ...ranking, by: sort as QueueMeasure, ...window });
     }
     const overview = { search, sort: sort as GroupSort };
-    const isKnown =
-      sort !== 'severity' || this.#catalog.state.featureLevel >= severitySortFeatureLevel;
     return async (window) => {
-      const part = isKnown
-        ? await survey.ask(port, { ...ranking, by: 'held', overview, ...window })
-        : undefined;
-      if (part?.isOverview) {
+      const part = await survey.ask(port, { ...ranking, by: 'held', overview, ...window });
+      if (part !== undefined) {
         return part;
       }
+      // The leader does not respond, and its queues must still be listed.
       const { ports } = this.#catalog;
       this.#queuesByPort ??= Map.groupBy(this.#wanted(), (record) =>
         ports.ofQueue(record as GroupRecord),
@@ -262,10 +258,9 @@ export class ResourceLister<K extends ResourceKind> {
     return groups.flatMap((record) => {
       const own = parts.get(record.id);
       const variant = (record.options.paused ? 1 : 0) + (survey.missingOf(record) ? 2 : 0);
-      if (!idle.has(variant)) {
-        idle.set(variant, measure(record, []));
-      }
-      const value = own ? measure(record, own) : idle.get(variant);
+      const value = own
+        ? measure(record, own)
+        : idle.getOrInsertComputed(variant, () => measure(record, []));
       return value === undefined ? [] : { id: record.id, name: record.name, value };
     });
   }

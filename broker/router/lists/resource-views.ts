@@ -239,10 +239,10 @@ export function groupView<R extends GroupRecord>(
   const pending = isPending(record, parts, partitions.length);
   const age = oldest && agesOf(oldest);
   const meanRunMs = meanRunMsOf(parts);
-  const retrying = sumOf(parts, (part) => part.retrying ?? Number.NaN);
+  const retrying = sumOf(parts, (part) => part.retrying ?? 0);
   const sendToAck = ackPercentiles(parts.map(({ ackTimes = [] }) => ackTimes));
   const state = {
-    ...(retrying >= 0 && { retrying }),
+    retrying,
     ...postponementFieldsOf(parts),
     ...duplicatesOf(record, parts),
     ...(sendToAck && { sendToAck }),
@@ -266,7 +266,7 @@ export function groupView<R extends GroupRecord>(
   } as ViewsByKind[R['kind']];
 }
 
-/** The ignored duplicates of all partitions. There is no sum if an older leader has not counted. */
+/** The ignored duplicates of all partitions. There is no sum if a partition has not counted. */
 function duplicatesOf(
   { createdAt }: GroupRecord | TopicRecord,
   parts: readonly (GroupPart | TopicPart)[],

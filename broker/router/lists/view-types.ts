@@ -26,14 +26,11 @@ export interface DefinitionView extends Pick<ResourceView, 'name' | 'id' | 'owne
 export interface GroupView extends ResourceView {
   readonly options: GroupOptions;
   readonly counts: GroupCounts;
-  /**
-   * The number of scheduled messages that wait for a retry. Absent while an older release leads a
-   * partition.
-   */
-  readonly retrying?: number | undefined;
+  /** The number of scheduled messages that wait for a retry. */
+  readonly retrying?: number;
   /** The number of scheduled messages that were postponed. Absent if there is none. */
   readonly postponed?: number;
-  /** The part of `postponed` that lacks only a worker. Absent if an older leader has a part. */
+  /** The part of `postponed` that lacks only a worker. Absent if it is unknown. */
   readonly runnable?: number;
   /** The part of `postponed` that waits under earlier rules. Absent if there is none. */
   readonly postponedEarlier?: number;

@@ -13,10 +13,7 @@ export interface ErrorCount {
   /** The retrying messages whose next attempt is the last one. */
   readonly lastAttempt: number;
   readonly dead: number;
-  /**
-   * The date of the newest dead letter that was read, in ms. Absent if the leader does not report
-   * it.
-   */
+  /** The date of the newest dead letter that was read, in ms. Absent if none was read. */
   readonly lastDeadAt?: number;
   /** The date of the first failure after a quiet hour. Only the commonest errors have it. */
   readonly firstAt?: number | undefined;

@@ -58,8 +58,6 @@ export function limitSymptoms(source: QuerySource, group: DeliveryGroup): Sympto
 /** Describes the limit that is in the way. */
 function detailsOf(source: QuerySource, group: DeliveryGroup, report: LimitReport): Symptoms {
   switch (report.limit) {
-    case 'rate':
-      return { rateUsedUp: true };
     case 'maxLeased':
       return { maxLeased: maxLeasedOf(group) };
     case 'maxLeasedPerKey':
@@ -80,7 +78,6 @@ function fullKeySymptom(source: QuerySource, group: DeliveryGroup, key: number):
       message: formatMessageId(source.partition, offset),
       max: group.definition.maxLeasedPerKey!,
       ...(running?.cancelled && { cancelled: running.cancelled }),
-      hasIdleConsumers: true,
     },
   };
 }
@@ -99,7 +96,7 @@ function hotKeySymptom({ partition }: QuerySource, { index }: DeliveryGroup): Sy
 
 /** Describes the present holds, or else the jobs that still wait because of ended ones. */
 function holdSymptom(source: QuerySource, group: DeliveryGroup, report: LimitReport): Symptoms {
-  const { limit, heldJobs, heldReady } = report;
+  const { heldJobs, heldReady } = report;
   const shown = presentHold(source, group) ?? endedHold(heldJobs);
   if (shown === undefined) {
     return {};
@@ -117,7 +114,6 @@ function holdSymptom(source: QuerySource, group: DeliveryGroup, report: LimitRep
       // A job that is just being tried again counts as ready.
       ready: Math.max(heldReady, heldJobs.length - retrying),
       nackedSince,
-      explainsWait: limit === 'hold',
     },
   };
 }

@@ -4,7 +4,6 @@ import {
   type SampledMessage,
   spreadIndexes,
 } from '../../core/diagnosis/failures/failure-sample-types.ts';
-import { withoutExactTerms } from '../../core/diagnosis/traits/message-traits.ts';
 import { failuresMin } from '../../core/diagnosis/traits/significance.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { candidatesIn, historyFrom } from '../messages/scan-group-history.ts';
@@ -64,14 +63,7 @@ export async function sampleFailures(
     }
     const failure = failures.get(offset);
     const state = failure?.state ?? (isAcked(source, group, offset) ? 'acked' : 'other');
-    return [
-      {
-        ...message,
-        ...(!query.withExactTerms && withoutExactTerms(message)),
-        state,
-        cause: failure?.cause,
-      },
-    ];
+    return [{ ...message, state, cause: failure?.cause }];
   });
   const hasAllStarts = period !== undefined || starts.length === failed.length;
   const isComplete = hasAllStarts && around.isComplete && read.size === offsets.size;

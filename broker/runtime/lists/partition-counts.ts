@@ -287,10 +287,7 @@ export const workersOf = (
   source: QuerySource,
   { group, share = 0 }: QueryOf<'workers'>,
 ): QueryResults['workers'] =>
-  source.leader?.workers(groupIn(source, group).id, source.now, share) ?? {
-    workers: [],
-    rounds: [],
-  };
+  source.leader?.workers(groupIn(source, group).id, source.now, share) ?? { workers: [] };
 
 /**
  * The distinct names of the consumers that wait or hold leases. Holders that have been silent for

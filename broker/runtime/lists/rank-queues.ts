@@ -51,6 +51,7 @@ export function rankQueues(source: QuerySource, query: QueryOf<'ranking'>): Rank
   const ranked = skipsIdle
     ? rankWithIdle(queues, wantedByName(source, query), query)
     : rankAround(queues, query);
+  // Without `isOverview`, a node of 0.9.0 would sort the queues again itself.
   return { ...ranked, ...(overview && { isOverview: true }) };
 }
 

@@ -277,7 +277,6 @@ export interface ClusterHealth {
     readonly up: boolean;
   }[];
   readonly copies?: number;
-  readonly featureLevel?: number;
   readonly storage?: {
     readonly kind: string;
     readonly durability: Readonly<Record<string, string>>;

@@ -42,7 +42,7 @@ export function permissionAdvice(facts: Facts): Advice {
 
 /**
  * Says how to end the refusals of a device. It names the device, because others in the same
- * incident may have other reasons. A node before release 0.9.0 reports no reason.
+ * incident may have other reasons.
  */
 export function deviceAdvice(facts: Facts): Advice {
   const device = facts.client ? `device ${facts.client}` : 'the device';

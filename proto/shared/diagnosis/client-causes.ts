@@ -32,13 +32,13 @@ export interface ClientSymptom extends RefusalFacts {
   readonly count: number;
   /** The time since the latest of these. */
   readonly ageMs: number;
-  /** The time of the first of these, in ms since 1970. Releases before 0.9.0 omit it. */
+  /** The time of the first of these, in ms since 1970. */
   readonly since?: number | undefined;
   /** One sentence about the latest of these. */
   readonly problem: string;
 }
 
-/** The facts about a client's latest refusal. Releases before 0.9.0 report only `program`. */
+/** The facts about a client's latest refusal. */
 export interface RefusalFacts {
   readonly program?: RefusedProgram;
   /** The MQTT topic name or filter. */

@@ -159,7 +159,7 @@ function movesText(cluster: Cluster): string {
   return open === 0 ? 'none open' : `${open} open, ${moveProgressText(cluster, movesOf(cluster))}`;
 }
 
-/** Counts the replicas that nodes keep after a move. An older or absent node reports no count. */
+/** Counts the replicas that nodes keep after a move. A starting or absent node reports no count. */
 function movedAwayText(cluster: Cluster): string {
   const unknown = cluster.nodes
     .filter(({ movedReplicas }) => movedReplicas === undefined)

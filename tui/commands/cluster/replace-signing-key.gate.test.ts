@@ -14,19 +14,15 @@ import { password, startCommandLine, withCommands } from '../test/with-commands.
 
 const replace = 'cluster replace-key --yes';
 
-test('only a logged-in admin who confirms replaces the key, and only at feature level 5', () =>
-  withCommands(
-    async ({ run, directory }) => {
-      assert.match((await run(replace)).err, 'Only an admin may do this.');
-      await run(`login --data ${directory}/data`);
-      const { token } = (await run('token create all --admin --publish --consume')).rows[0];
-      assert.match((await run(`${replace} --token ${token}`)).err, 'No token may do this');
-      assert.match((await run('cluster replace-key')).err, 'needs --yes');
-      assert.match((await run(replace)).err, 'needs feature level 5');
-      assert.is((await run(`whoami --token ${token}`)).exitCode, 0);
-    },
-    { maxFeatureLevel: 4 },
-  ));
+test('only a logged-in admin who confirms replaces the key', () =>
+  withCommands(async ({ run, directory }) => {
+    assert.match((await run(replace)).err, 'Only an admin may do this.');
+    await run(`login --data ${directory}/data`);
+    const { token } = (await run('token create all --admin --publish --consume')).rows[0];
+    assert.match((await run(`${replace} --token ${token}`)).err, 'No token may do this');
+    assert.match((await run('cluster replace-key')).err, 'needs --yes');
+    assert.is((await run(`whoami --token ${token}`)).exitCode, 0);
+  }));
 
 test('the command says what has ended, and the admin logs in through the data directory again, twice', () =>
   withCommands(async ({ run, directory }) => {

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { admin, withMqttNode } from '../../../broker/test/mqtt/mqtt-node.ts';
+import { withMqttNode } from '../../../broker/test/mqtt/mqtt-node.ts';
 import { refusalOf } from '../../../broker/test/rig/refusal-of.ts';
 import { withNodeAndClient } from '../../client/test/with-node.ts';
 import { password, withCommands } from '../test/with-commands.ts';
@@ -81,16 +81,6 @@ test('the permission to adopt an automatic topic moves with a handover', () =>
     const adopt = (user: string) =>
       refusalOf(node.router.topics.create({ user, admin: false }, 'home', {}));
     assert.equal([await adopt('ana'), await adopt('bob')], ['forbidden', 'none']);
-  }));
-
-test('below feature level 5 the settings cannot change, and every user still adopts', () =>
-  withMqttNode({ maxFeatureLevel: 4 }, async (node) => {
-    const { router } = node;
-    assert.is(await refusalOf(router.updateSettings(admin, { closed: true })), 'upgrade_needed');
-    assert.is(await (await node.connect()).publish('home/a', '1'), 0);
-    const other = { user: 'other', admin: false };
-    await router.topics.create(other, 'home', { private: true });
-    await router.topics.delete(other, 'home');
   }));
 
 test.run();

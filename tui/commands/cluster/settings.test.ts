@@ -18,7 +18,7 @@ const nodes = [
  * Runs `cluster settings` as an admin at a fake node with these settings. Returns the result and
  * the patches sent.
  */
-async function runAt(settings: object, options: string, featureLevel = 8) {
+async function runAt(settings: object, options: string) {
   const patches: unknown[] = [];
   const server = createServer(async (request, response) => {
     if (request.method === 'PATCH') {
@@ -26,11 +26,7 @@ async function runAt(settings: object, options: string, featureLevel = 8) {
     }
     const isAboutSettings = request.url!.includes('/settings');
     response.setHeader('content-type', 'application/json');
-    response.end(
-      JSON.stringify(
-        isAboutSettings ? settings : { actions: ['manageNodes'], nodes, featureLevel },
-      ),
-    );
+    response.end(JSON.stringify(isAboutSettings ? settings : { actions: ['manageNodes'], nodes }));
   }).listen(0, '127.0.0.1');
   await once(server, 'listening');
   try {
@@ -45,8 +41,7 @@ async function runAt(settings: object, options: string, featureLevel = 8) {
   }
 }
 
-const older = { closed: false, dropsAbsentQos0: false };
-const oneReplica = { ...older, copies: 1, minInSync: 1 };
+const oneReplica = { closed: false, dropsAbsentQos0: false, copies: 1, minInSync: 1 };
 
 test('the command says that minInSync will rise before it raises the replication factor, and waits for a yes', async () => {
   const unconfirmed = await runAt(oneReplica, '--copies 3');
@@ -61,14 +56,9 @@ test('the command says that minInSync will rise before it raises the replication
   assert.not.match((await runAt(oneReplica, '--copies 2 --yes')).err, 'Min in sync');
 });
 
-test('the present replication factor needs no yes, and a cluster below level 8 is not asked for more', async () => {
+test('the present replication factor needs no yes', async () => {
   const same = await runAt(oneReplica, '--copies 1');
   assert.equal([same.exitCode, same.err], [0, '']);
-  for (const settings of [older, oneReplica]) {
-    const { err, patches } = await runAt(settings, '--copies 3 --yes', 7);
-    assert.match(err, /needs feature level 8, .*upgrade_needed/);
-    assert.equal(patches, []);
-  }
 });
 
 test('more replicas than usable nodes are refused before any warning or question', async () => {

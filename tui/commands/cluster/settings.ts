@@ -1,5 +1,4 @@
 import { limits } from '../../../proto/limits.ts';
-import { firstFeatureLevel, moreReplicasFeatureLevel } from '../../../proto/log/feature-level.ts';
 import {
   minInSyncAfterRaise,
   replicationFactorMax,
@@ -118,20 +117,11 @@ async function raiseWarning(
     return undefined;
   }
   const { client, call } = context;
-  const { copies, minInSync } = await (await client()).clusterSettings(call);
-  if (copies !== undefined && wanted <= copies) {
+  const { copies = 1, minInSync = 1 } = await (await client()).clusterSettings(call);
+  if (wanted <= copies) {
     return undefined;
   }
-  // The change may reach another node than this question. An older one would only say that the
-  // field is unknown.
-  const { featureLevel = firstFeatureLevel, nodes } = await (await client()).cluster(call);
-  if (featureLevel < moreReplicasFeatureLevel || copies === undefined || minInSync === undefined) {
-    const need = `This needs feature level ${moreReplicasFeatureLevel}, and the cluster is at level ${featureLevel}.`;
-    throw new CommandError(
-      'upgrade_needed',
-      `${need} Run the new release on every node, without --max-feature-level.`,
-    );
-  }
+  const { nodes } = await (await client()).cluster(call);
   await requirePermission({ action: 'manageNodes' }, context);
   const lack = tooFewNodesText(
     wanted,

@@ -156,20 +156,14 @@ test('while a job hangs, only the JSON has the command that allows the wait', ()
     assert.not.match((await run('queue why q --table')).out, 'If this is normal');
   }));
 
-test('a node asks workers for their process only at feature level 7', async () => {
-  for (const maxFeatureLevel of [6, 7]) {
-    await withCommands(
-      async ({ url, run }) => {
-        await run('queue create q');
-        const response = await fetch(`${url}/v1/queues/q`, {
-          headers: { authorization: `Bearer ${await tokenOf(run)}` },
-        });
-        assert.is(response.headers.get('chasqui-takes'), maxFeatureLevel === 7 ? 'process' : null);
-      },
-      { maxFeatureLevel },
-    );
-  }
-});
+test('a node tells the SDK of 0.9.0 that it takes the process of a worker', () =>
+  withCommands(async ({ url, run }) => {
+    await run('queue create q');
+    const response = await fetch(`${url}/v1/queues/q`, {
+      headers: { authorization: `Bearer ${await tokenOf(run)}` },
+    });
+    assert.is(response.headers.get('chasqui-takes'), 'process');
+  }));
 
 const tokenOf = async (run: (line: string) => Promise<{ out: string }>): Promise<string> =>
   (await run('token create t --for q --consume --raw')).out.trim();

@@ -1,8 +1,5 @@
-import { verdictOf } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import type { Incident } from '../../client/client.ts';
 import { fetchVerdictWithComparison } from '../../operations/diagnosis/fetch-verdict-with-comparison.ts';
-import { healthFromCounts } from '../../operations/fetch-resource-overview.ts';
-import { hasErrorCode } from '../../operations/has-error-code.ts';
 import { noIncidentText } from '../../text/past-incident-text.ts';
 import { defineCommand, isHumanReadable } from '../command.ts';
 import type { GroupKind } from '../groups/group-kind.ts';
@@ -44,14 +41,7 @@ export const why = (kind: GroupKind) =>
         return;
       }
 
-      const reasons = await fetchVerdictWithComparison(groups, name, call).catch(
-        async (error: unknown) => {
-          if (!hasErrorCode(error, 'route_not_found')) {
-            throw error;
-          }
-          return verdictOf(healthFromCounts(await groups.info(name, call)), false);
-        },
-      );
+      const reasons = await fetchVerdictWithComparison(groups, name, call);
       const reader = await fetchReaderPermissions(context, { kind: kind.word, name });
       const group = { noun: kind.noun, name };
       const advised = reasons.map((one) => withAdvice(one, reasons, group, context, reader));

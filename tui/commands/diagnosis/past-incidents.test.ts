@@ -1,7 +1,7 @@
 import { mock } from 'node:test';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ChasquiError, connect, type Incident, type WhyOptions } from '../../client/client.ts';
+import { ChasquiError, type Incident, type Reason, type WhyOptions } from '../../client/client.ts';
 import { problem, type ScriptedRequest } from '../../client/test/scripted-node.ts';
 import { withCluster } from '../../client/test/with-cluster.ts';
 import { fetchVerdictWithComparison } from '../../operations/diagnosis/fetch-verdict-with-comparison.ts';
@@ -22,15 +22,18 @@ const flood: Incident = {
 };
 const floodWords = 'from 2020-01-31 03:02 to 03:41, by up to 6m: a flood with project ␛[2J␊88213.';
 const numbers = '0 ready, 0 leased, in 0/s, out 0/s.';
-const keepsUp = { cause: 'keeping_up', since: null, facts: {}, sentence: numbers };
+const keepsUp: Reason = {
+  cause: 'keeping_up',
+  severity: 'fine',
+  since: null,
+  facts: {},
+  sentence: numbers,
+};
 
 type Run = (line: string, isTerminal?: boolean) => ReturnType<typeof runCommandLine>;
 
 /** Runs commands in UTC, against a node that has only the routes for which `bodyOf` has a body. */
-function withResponses(
-  bodyOf: (path: string) => unknown,
-  body: (run: Run, url: string) => Promise<void>,
-) {
+function withResponses(bodyOf: (path: string) => unknown, body: (run: Run) => Promise<void>) {
   const respond = ({ path }: ScriptedRequest) => {
     const found = bodyOf(path);
     return typeof found === 'string' ? problem(found as 'timed_out') : { body: found };
@@ -39,7 +42,7 @@ function withResponses(
     using _ = inTimeZone('UTC');
     const run: Run = (line, stdout = true) =>
       runCommandLine(`${line} --url ${node!.url} --token x`, { terminal: { stdout } });
-    await body(run, node!.url);
+    await body(run);
   });
 }
 
@@ -94,7 +97,13 @@ test('--past lists the incidents with their findings, for a subscription and for
 
 test('a finding from a record has its age', () => {
   const examinedAt = new Date(Date.now() - 7_230_000).toISOString();
-  const late = { ...keepsUp, cause: 'falling_behind', findings: flood.findings, examinedAt };
+  const late = {
+    ...keepsUp,
+    cause: 'falling_behind',
+    severity: 'warning',
+    findings: flood.findings,
+    examinedAt,
+  };
   return withResponses(
     (path) => (path.includes('/why') ? [late] : 'route_not_found'),
     async (run) =>
@@ -112,24 +121,7 @@ test('a comparison that times out falls back on the record of the present incide
   assert.equal(await fetchVerdictWithComparison(groups, 'q', {}), [keepsUp]);
 });
 
-test('a node of release 0.5.0 still compares, and --past asks for an upgrade', () => {
-  const bodyOf = (path: string) => {
-    if (path.includes('recorded')) {
-      return 'invalid_request';
-    }
-    return path.includes('compare') ? [keepsUp] : 'route_not_found';
-  };
-  return withResponses(bodyOf, async (run, url) => {
-    await using client = await connect({ nodes: url, token: 'x' });
-    assert.equal(await client.queues.why('q', { compare: true, recorded: true }), [keepsUp]);
-    assert.is((await run('queue why q')).out, `${numbers}\n`);
-    for (const line of ['queue why q --past', 'why --past']) {
-      assert.match((await run(line, false)).err, 'upgrade_needed');
-    }
-  });
-});
-
-test('why shows each recorded culprit of an older node, however many causes come before', () => {
+test('why --by-cause shows each recorded culprit, however many causes come before', () => {
   const { examinedAt } = flood;
   const findings = flood.findings!.map((finding) => ({ ...finding, search: 'key:a' }));
   const causes = Array.from({ length: 15 }, (_, n) => {
@@ -142,20 +134,15 @@ test('why shows each recorded culprit of an older node, however many causes come
   });
 
   const bodyOf = (path: string) => {
-    if (path.includes('byIncident')) {
-      return 'invalid_request';
-    }
     if (path.startsWith('/v1/why')) {
       return { causes, total: causes.length, sampled: 0, missingPartitions: 0 };
     }
-    const late = { ...keepsUp, cause: 'falling_behind', examinedAt, findings };
+    const late = { ...keepsUp, cause: 'falling_behind', severity: 'warning', examinedAt, findings };
     return path.includes('/why') ? [late] : 'route_not_found';
   };
   return withResponses(bodyOf, async (run) => {
-    for (const line of ['why', 'why --by-cause']) {
-      const { out, err } = await run(line);
-      assert.is(out.match(/ do\.\n/g)?.length, 3, out + err);
-    }
+    const { out, err } = await run('why --by-cause');
+    assert.is(out.match(/ do\.\n/g)?.length, 3, out + err);
   });
 });
 

@@ -116,11 +116,7 @@ async function checked<List extends Gaps>(asked: Promise<List>, context: Command
       const advice = timeoutAdviceText(context.common);
       throw new CommandError('timed_out', `The node did not list the causes in time. ${advice}`);
     }
-    if (!hasErrorCode(error, 'route_not_found')) {
-      throw error;
-    }
-    const sentence = 'The node is too old to list causes. Use chasqui queue ls --sort trouble.';
-    throw new CommandError('upgrade_needed', sentence);
+    throw error;
   });
 
   const { missingPartitions, sampled } = response;

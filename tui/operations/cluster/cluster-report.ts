@@ -42,10 +42,7 @@ export async function fetchClusterReport(
   return mergeClusterViews(first, others, waiting);
 }
 
-/**
- * Whether a view leaves nothing to ask. An older node does not report whom it cannot reach, so it
- * must be asked.
- */
+/** Whether a view leaves nothing to ask. */
 function isWhole({ coordinator, coordinatorReachable, nodes }: Cluster): boolean {
   const areLinked = nodes.every(
     ({ live, cutOff, unreachable }) => live && !cutOff && unreachable?.length === 0,
@@ -90,9 +87,7 @@ export function mergeClusterViews(
   return { ...shown, findings: causesIn(shown).map(findingOf) };
 }
 
-/**
- * Adds whom a node cannot reach in its own view. An older node does not report that to its peers.
- */
+/** Adds whom a node cannot reach in its own view. The widest view may lack its report. */
 function withReach(node: ReportedNode, view: Cluster | undefined): ReportedNode {
   if (view === undefined) {
     return node;

@@ -56,8 +56,8 @@ export function laggingReplicas({ nodes, partitions }: Cluster): Map<string, Rep
 }
 
 /**
- * Formats the progress of one replica: `12 MiB of 80 MiB left`. An older leader counts only
- * entries. Empty if the replica is in sync, or nothing is known.
+ * Formats the progress of one replica: `12 MiB of 80 MiB left`, or its lag in entries while the
+ * bytes are unknown. Empty if the replica is in sync, or nothing is known.
  */
 export function replicaProgressText(replica: Replica): string {
   if (replica.catchUp?.stopped === 'diverged') {

@@ -38,7 +38,6 @@ function clusterOf(
     id: 'c',
     coordinator: 'zookeeper',
     coordinatorReachable: true,
-    featureLevel: 8,
     copies: placed[0]!.length,
     partitionCount: placed.length - 1,
     underReplicated: 0,
@@ -68,10 +67,6 @@ test('a cluster without zones has no finding, nor has one whose replicas survive
 test('a layout that cannot survive a zone is named with its cure, or with the thing that it waits for', () => {
   const moving = clusterOf('abdcc', crowded);
   assert.is(textOf(moving), `${stops} Replicas are moving to other zones.`);
-  assert.is(
-    textOf({ ...moving, featureLevel: 7 }),
-    `${stops} Replicas move to other zones at feature level 8.`,
-  );
   const nodes = moving.nodes.map((node) => ({ ...node, live: node.name !== 'n3' }));
   assert.is(textOf({ ...moving, nodes }), `${stops} Replicas move to other zones when n3 is back.`);
   const partitions = moving.partitions.map((one) => ({

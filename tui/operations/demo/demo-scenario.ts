@@ -67,8 +67,6 @@ const flood: Chapter = {
     command: `chasqui queue postpone demo.thumbnails --search ${floodSearch} --when-idle`,
   },
   async begin({ queue, call }) {
-    // A broker that is too old for the cure refuses this state, and gets no flood.
-    await queue.browse({ state: 'postponed', limit: 1 }, call);
     await comesTrue(
       async () => (await queue.info(call)).counts.acked >= jobsBeforeFlood,
       call.signal,

@@ -6,29 +6,23 @@ import { type FoundCause, nodeRowOf } from '../../../proto/shared/diagnosis/clus
 import { groupCount, groupKey } from '../../../proto/shared/diagnosis/incidents/affected-groups.ts';
 import {
   incidentGroupsOf,
-  incidentsOf,
+  incidentWithoutQueues,
 } from '../../../proto/shared/diagnosis/incidents/current-incidents.ts';
 import type {
   AffectedGroup,
   BrokerCause,
   BrokerCauses,
-  BrokerCausesQuery,
   CallOptions,
   Chasqui,
   CurrentIncident,
 } from '../../client/client.ts';
 import { commaCountText } from '../../text/number-text.ts';
 import { type ClusterReport, fetchClusterReport } from '../cluster/cluster-report.ts';
-import { hasErrorCode } from '../has-error-code.ts';
 import { causesUnknownToNode, narrowQuery, withReportCauses } from './fetch-broker-causes.ts';
 
 export interface CurrentIncidents extends Omit<BrokerCauses, 'causes'> {
   readonly incidents: CurrentIncident[];
 }
-
-/** The time for which a client remembers that its node is too old to list incidents. */
-const olderNodeMs = 60_000;
-const refusedAt = new WeakMap<Chasqui, number>();
 
 /** Lists the incidents, the worst first. A caller with a recent report saves a request. */
 export async function fetchCurrentIncidents(
@@ -38,32 +32,12 @@ export async function fetchCurrentIncidents(
   recentReport?: ClusterReport,
 ): Promise<CurrentIncidents> {
   const report = recentReport ?? (await fetchClusterReport(client, call));
-  const { causes, incidents, ...response } = await ask(
-    client,
-    narrowQuery(report, { limit }),
-    call,
-  );
+  const query = narrowQuery(report, { limit, byIncident: true });
+  const { causes: _none, incidents = [], ...response } = await client.why(query, call);
 
-  const all = withNodeCauses(incidents ?? incidentsOf(causes), causesUnknownToNode(report));
-  const unlisted = response.total - (incidents ?? causes).length;
+  const all = withNodeCauses(incidents, causesUnknownToNode(report));
+  const unlisted = response.total - incidents.length;
   return { ...response, incidents: all.slice(0, limit), total: all.length + unlisted };
-}
-
-/** Asks for the incidents. A node before release 0.8.0 lists its causes instead. */
-async function ask(client: Chasqui, query: BrokerCausesQuery, call: CallOptions) {
-  if (performance.now() - (refusedAt.get(client) ?? -Infinity) < olderNodeMs) {
-    return client.why(query, call);
-  }
-
-  try {
-    return await client.why({ ...query, byIncident: true }, call);
-  } catch (error) {
-    if (!hasErrorCode(error, 'invalid_request')) {
-      throw error;
-    }
-    refusedAt.set(client, performance.now());
-    return client.why(query, call);
-  }
 }
 
 export const isNodeIncident = ({ causes }: CurrentIncident): boolean =>
@@ -77,9 +51,11 @@ export function withNodeCauses(
   const known = new Map(listed.filter(isNodeIncident).map((one) => [one.causes[0]!.id, one]));
   const knownCauses = Array.from(known.values(), ({ causes }) => causes[0]!);
 
-  const ofNodes = withReportCauses(knownCauses, own).flatMap((cause) => {
+  const ofNodes = withReportCauses(knownCauses, own).map((cause) => {
     const incident = known.get(cause.id);
-    return incident ? { ...incident, title: cause.title, causes: [cause] } : incidentsOf([cause]);
+    return incident
+      ? { ...incident, title: cause.title, causes: [cause] }
+      : incidentWithoutQueues(cause);
   });
   return [...ofNodes, ...listed.filter((one) => !isNodeIncident(one))].sort(byHarm);
 }

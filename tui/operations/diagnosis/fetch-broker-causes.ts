@@ -1,4 +1,3 @@
-import { clusterCausesFeatureLevel } from '../../../proto/log/feature-level.ts';
 import {
   describeCause,
   type FoundCause,
@@ -44,14 +43,13 @@ export function narrowQuery(report: ClusterReport, query: BrokerCausesQuery): Br
 
 /** The causes in a report that a node cannot know. For the others, its later response counts. */
 export function causesUnknownToNode(report: ClusterReport): FoundCause[] {
-  const hasAllRows = (report.featureLevel ?? 0) >= clusterCausesFeatureLevel;
   const isAboutReach = ({ row }: FoundCause) => row.breaks === 'node' || row.breaks === 'network';
-  return causesIn(report).filter((found) => !hasAllRows || isAboutReach(found));
+  return causesIn(report).filter(isAboutReach);
 }
 
 /**
  * Completes a node's list with the causes in the client's report. The report knows the absent nodes
- * that respond to the client, and the rows that an older node lacks.
+ * that respond to the client.
  */
 export function withReportCauses(
   listed: readonly BrokerCause[],

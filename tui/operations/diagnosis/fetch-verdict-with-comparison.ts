@@ -36,7 +36,7 @@ export async function fetchVerdictWithComparison(
   return reasons.map((reason) => withoutComparison(reason, 'timed_out'));
 }
 
-/** Whether the node has kept a comparison of a present incident. An older node keeps none. */
+/** Whether the node has kept a comparison of a present incident. */
 async function hasRecord(groups: Groups, name: string, call: CallOptions): Promise<boolean> {
   const incidents = await groups.incidents(name, call).catch(() => []);
   return incidents.some(({ until, findings, causes }) => !until && (findings ?? causes));

@@ -1,6 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { FailureCause } from '../../../proto/shared/diagnosis/comparison/failure-cause-types.ts';
+import { effectOf } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import { withTotals } from '../../../proto/shared/diagnosis/incidents/affected-groups.ts';
 import {
   incidentGroupsOf,
@@ -42,7 +43,10 @@ function compared(count: number, sentence: string, more: Partial<FailureCause> =
 }
 
 function report(groups: AffectedGroup[], verdict: Reason[]) {
-  const [incident] = incidentsOf([withTotals(error, groups)]);
+  const [incident] = incidentsOf([withTotals(error, groups)], ({ problem }) => ({
+    effect: effectOf({ cause: problem, facts: {} }),
+    summary: error.title,
+  }));
   const { fact, culprits, advice, evidence } = buildIncidentReport(
     incident!,
     incidentGroupsOf(incident!)[0],

@@ -2,8 +2,6 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import type { Chasqui } from '../../client/client.ts';
-import { ChasquiError } from '../../client/internal.ts';
-import { createShop } from '../test/shop-fixture.ts';
 import { detailsOf, withScreen } from '../test/with-screen.ts';
 
 /** Sends a message for each error, and fails it with that error. */
@@ -135,19 +133,6 @@ test('D shows only the dead letters of the selected cause, and M redrives only t
     await ui.press('M<enter>');
     await ui.until(/orders has no dead letters with this cause/);
     assert.is((await client.queues.info('orders')).counts.dead, 1);
-  });
-});
-
-test('a node that is too old to list causes gets a row for each finding, and its keys work', async () => {
-  const given = async (client: Chasqui) => {
-    await createShop(client);
-    client.why = () => Promise.reject(new ChasquiError('route_not_found'));
-  };
-  await withScreen({ given }, async (ui, client) => {
-    assert.match(ui.text, /▸ ✖ ledger\.export +Full.*5 of 5/s);
-    assert.match(await ui.press('jj'), /▸ ! mail\.notify +Late: paused.*9 waiting/s);
-    await ui.press('Z');
-    assert.is((await client.queues.info('mail.notify')).paused, false);
   });
 });
 

@@ -2,7 +2,7 @@ import { mock } from 'node:test';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { OverviewService } from '../../../broker/router/lists/overview-service.ts';
-import { type Chasqui, ChasquiError, type Incident } from '../../client/client.ts';
+import type { Chasqui, Incident } from '../../client/client.ts';
 import { inTimeZone } from '../test/in-time-zone.ts';
 import { withScreen } from '../test/with-screen.ts';
 
@@ -71,14 +71,6 @@ test('the list of incidents looks as recorded', () =>
   withScreen({ given, isSteady: true }, async (ui) => {
     await ui.press('I');
     await ui.expectFrames('incidents', ['80x24']);
-  }));
-
-test('against an older node, the verdict is as before, and the list asks for an upgrade', () =>
-  withScreen({ given, view: 'queues' }, async (ui) => {
-    const refuse = () => Promise.reject(new ChasquiError('upgrade_needed'));
-    mock.method(ui.screen.client.queues, 'incidents', refuse);
-    assert.not.match(await ui.press('<ctrl-r>'), 'It was');
-    assert.match(await ui.press('I'), /upgrade/i);
   }));
 
 test.run();

@@ -2,7 +2,6 @@
 
 import type { BrokerIncident, BrokerIncidents } from '../../client/client.ts';
 import { groupNameOf } from '../../operations/diagnosis/add-findings-to-cause.ts';
-import { hasErrorCode } from '../../operations/has-error-code.ts';
 import {
   clockText,
   commaCountText,
@@ -31,19 +30,14 @@ import { harmlessStyle, linesWithSign } from './verdict-style.ts';
 const everyMs = 5_000;
 const listedMax = 200;
 
-/** The lines about the last incident that has ended. Empty if there is none, or the node is old. */
+/** The lines about the last incident that has ended. Empty if there is none. */
 export function lastIncidentLines(
   screen: Screen,
   group: GroupName,
   isFine: boolean,
   width: number,
 ): Line[] {
-  const fetch = (call: PollCall) =>
-    groupClient(screen, group)
-      .incidents(call)
-      .catch((error: unknown) =>
-        hasErrorCode(error, 'upgrade_needed') ? [] : Promise.reject(error),
-      );
+  const fetch = (call: PollCall) => groupClient(screen, group).incidents(call);
   const key = `last incident ${group.noun} ${group.name}`;
   const last = screen.read(key, fetch, { delayMs: 60, everyMs }).value?.find(({ until }) => until);
   if (last === undefined) {

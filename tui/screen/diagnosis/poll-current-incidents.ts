@@ -18,7 +18,6 @@ import {
   isNodeIncident,
   withNodeCauses,
 } from '../../operations/diagnosis/current-incidents.ts';
-import { hasErrorCode } from '../../operations/has-error-code.ts';
 import type { PollCall, PollOptions, PollResult } from '../data-poller.ts';
 import type { Screen } from '../screen.ts';
 import { type ListedGroup, nounOf } from '../views/queues/queues-and-subscriptions.ts';
@@ -27,7 +26,7 @@ import { incidentStyle, troublesIn, worstFirst } from './verdict-style.ts';
 
 export interface IncidentListing {
   readonly incidents: readonly CurrentIncident[];
-  /** The number of incidents beyond the listed ones. Undefined if an older node may have more. */
+  /** The number of incidents beyond the listed ones. Undefined if a stand-in may lack some. */
   readonly unlisted: number | undefined;
   /** Whether the rows only stand in for the node's list, which has not come yet. */
   readonly isStandIn?: boolean;
@@ -114,26 +113,19 @@ async function fetchIncidents(screen: Screen, call: PollCall): Promise<IncidentL
   const cluster = screen.connection.cluster();
   const report = cluster.isLoading || cluster.error !== undefined ? undefined : cluster.value;
 
-  try {
-    const { incidents: all, total } = await fetchCurrentIncidents(
-      screen.client,
-      incidentsMax,
-      call,
-      report,
-    );
-    const incidents = all.filter(({ harm }) => harm !== 'none');
-    return { incidents, unlisted: incidents.length < all.length ? 0 : total - all.length };
-  } catch (error) {
-    if (!hasErrorCode(error, 'route_not_found')) {
-      throw error;
-    }
-    return await fetchFindings(screen, call);
-  }
+  const { incidents: all, total } = await fetchCurrentIncidents(
+    screen.client,
+    incidentsMax,
+    call,
+    report,
+  );
+  const incidents = all.filter(({ harm }) => harm !== 'none');
+  return { incidents, unlisted: incidents.length < all.length ? 0 : total - all.length };
 }
 
 /**
  * Makes the incidents from the verdicts of the worst queues and subscriptions, for a node that is
- * too old or too busy to list causes.
+ * too busy to list causes.
  */
 async function fetchFindings(screen: Screen, call: PollCall): Promise<IncidentListing> {
   const query = { search: '', sort: 'trouble', at: 'first', limit: groupsMax } as const;

@@ -11,7 +11,7 @@ import { type GroupName, groupClient } from '../messages/message-model.ts';
 import type { Screen } from '../screen.ts';
 import { troublesIn } from './verdict-style.ts';
 
-/** Reads the verdict of a group with its comparison. An older node has no comparison. */
+/** Reads the verdict of a group with its comparison. */
 export function readComparison(screen: Screen, group: GroupName): PollResult<readonly Reason[]> {
   const fetch = (call: PollCall) =>
     groupClient(screen, group).why({ ...call, compare: true, recorded: true });

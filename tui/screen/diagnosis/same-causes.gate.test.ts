@@ -71,11 +71,11 @@ function clusterWith(view: ClusterView, pair: readonly string[]) {
   };
 }
 
-function stage(pair: readonly string[], changes = {}): void {
+function stage(pair: readonly string[]): void {
   mock.reset();
   const describe = NodeRouter.prototype.cluster;
   mock.method(NodeRouter.prototype, 'cluster', async function (this: NodeRouter, actor: never) {
-    return clusterWith({ ...(await describe.call(this, actor)), ...changes }, pair);
+    return clusterWith(await describe.call(this, actor), pair);
   });
   mock.method(LeaderSurvey.prototype, 'health', ({ name }: { name: string }) => ({
     ...calmQueue,
@@ -131,17 +131,6 @@ test("the client's earlier status adds no cause that the node no longer lists", 
     stage(['disk_low', 'copies_missing']);
     mock.method(NodeRouter.prototype, 'causes', async () => nothing);
     assert.equal((await run('why')).rows, []);
-  }));
-
-test('why also lists the causes that an older node has no row for', () =>
-  withCommands(async ({ run }) => {
-    stage(['disk_low', 'zone_risk'], { featureLevel: 9 });
-    mock.method(NodeRouter.prototype, 'causes', async () => nothing);
-
-    const { rows } = await run('why');
-    assert.equal(kindsOf(rows), ['disk_low', 'zone_risk']);
-    assert.equal(kindsOf((await run(`why ${rows[1].id}`)).rows), ['zone_risk']);
-    assert.match((await run('why --count 1')).err, '1 more cause');
   }));
 
 test('everyone sees an overload and a certificate, but other users and tokens see no token', () =>

@@ -1,5 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { effectOf } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import { withTotals } from '../../../proto/shared/diagnosis/incidents/affected-groups.ts';
 import { incidentsOf } from '../../../proto/shared/diagnosis/incidents/current-incidents.ts';
 import type { AffectedGroup } from '../../client/client.ts';
@@ -22,7 +23,9 @@ function listed(text: string) {
       groups as AffectedGroup[],
     );
   });
-  return incidentsOf(causes);
+  return incidentsOf(causes, ({ problem }) => ({
+    effect: effectOf({ cause: problem, facts: {} }),
+  }));
 }
 
 const shown = (text: string) => refreshRows([], listed(text));

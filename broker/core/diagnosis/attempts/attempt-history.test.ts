@@ -79,13 +79,6 @@ test('busy groups share the budget of a partition, and very many idle ones are f
   assert.equal([record.of(1).length, record.of(3_999).length], [0, 1]);
 });
 
-test('a report has the lists that a node of release 0.4.0 reads', () => {
-  const record = new AttemptHistory();
-  work(record, 1, 0, 10);
-  const { workers, rounds } = record.report(1, [leaseOf('web:2')], 10, 0);
-  assert.equal([workers.map(({ causes }) => causes), rounds], [[[], []], []]);
-});
-
 test('the record of a group expires after a day', () => {
   const record = new AttemptHistory();
   work(record, 1, 0, 10);

@@ -21,13 +21,8 @@ export type { RecordedAttempt };
 
 /** A leader's copy of one group's history. */
 export interface WorkerReport {
-  /** `causes` and `rounds` are always empty. A node of release 0.4.0 needs these fields. */
-  readonly workers: readonly (WorkerTotals & {
-    readonly isConnected: boolean;
-    readonly causes: readonly never[];
-  })[];
-  readonly rounds: readonly never[];
-  /** Absent unless it was asked for, and from a node of release 0.4.0. */
+  readonly workers: readonly (WorkerTotals & { readonly isConnected: boolean })[];
+  /** Absent unless it was asked for. */
   readonly recent?: {
     /** The attempts of a round were close together in time. Each has the index of its worker. */
     readonly rounds: readonly (readonly RecordedAttempt<number>[])[];
@@ -176,15 +171,14 @@ export class AttemptHistory {
     const counted = [...own.workers].filter(([, { lastAt }]) => now - lastAt < attemptsKeptMs);
     const workers = counted.map(([key, { ackedAttempts: _, ...totals }]) => ({
       ...totals,
-      causes: [],
       isConnected: present.delete(key),
     }));
-    const none = { since: now, lastAt: now, acks: 0, failures: 0, runMs: 0, causes: [] };
+    const none = { since: now, lastAt: now, acks: 0, failures: 0, runMs: 0 };
     for (const { user, consumer, process } of [...present.values()].slice(0, groupLimits.workers)) {
       workers.push({ ...none, user, consumer, process, isConnected: true });
     }
     if (share === 0) {
-      return { workers, rounds: [] };
+      return { workers };
     }
     const indexes = new Map(counted.map(([, worker], index) => [worker, index]));
     const { rounds: chosen, droppedUntil } = own.latest(share);
@@ -194,7 +188,7 @@ export class AttemptHistory {
         .map((attempt) => ({ ...attempt, worker: indexes.get(attempt.worker)! })),
     );
     const causes = Array.from(own.causes.values(), (cause) => ({ ...cause }));
-    return { workers, rounds: [], recent: { rounds, causes, droppedUntil } };
+    return { workers, recent: { rounds, causes, droppedUntil } };
   }
 
   /** Gets a group's record for a change. `#close` must follow. */

@@ -13,7 +13,15 @@ function isFailingAfter(fails: () => boolean, everyMs: number, batch = 1): boole
     share.add(failed, batch - failed, n * everyMs);
   }
   const tries = [
-    { failed: 0, acked: 0, recent: share, hasAcked: true, isReturned: false, errors: [] },
+    {
+      failed: 0,
+      acked: 0,
+      recent: share,
+      hasAcked: true,
+      ackedEver: 0,
+      isReturned: false,
+      errors: [],
+    },
   ];
   return isFailing({ options: {}, retrying: 50, symptoms: { tries } } as unknown as GroupHealth);
 }

@@ -1,7 +1,6 @@
 // The rules that say when the record of an incident is written, and how long it is kept.
 
 import { limits } from '../../../../proto/limits.ts';
-import { backlogRecordFeatureLevel } from '../../../../proto/log/feature-level.ts';
 import {
   changeOf,
   type IncidentChange,
@@ -22,14 +21,8 @@ const worstStep = 1.25;
 const recordBytes = 300;
 
 /** The changes by which the records of a group follow its trouble. */
-export function incidentChangesFor(
-  group: IncidentOwner,
-  trouble: GroupTrouble,
-  featureLevel: number,
-): IncidentChange[] {
-  return incidentKinds
-    .filter((kind) => kind !== 'backlog' || featureLevel >= backlogRecordFeatureLevel)
-    .flatMap((kind) => changeAfter(group, trouble, kind) ?? []);
+export function incidentChangesFor(group: IncidentOwner, trouble: GroupTrouble): IncidentChange[] {
+  return incidentKinds.flatMap((kind) => changeAfter(group, trouble, kind) ?? []);
 }
 
 function changeAfter(

@@ -31,7 +31,11 @@ export function messageOf({ name, key, sender, headers, payload }: Job): IMessag
   };
 }
 
-const sampled = (job: Job) => ({ ...runAllSteps(traitsOf(messageOf(job))), sentAt: job.sentAt });
+const sampled = (job: Job) => ({
+  ...runAllSteps(traitsOf(messageOf(job))),
+  sentAt: job.sentAt,
+  priority: 0,
+});
 const setOf = (jobs: readonly Job[]) => ({
   messages: spreadOver(jobs, setLengthMax).map(sampled),
   total: jobs.length,

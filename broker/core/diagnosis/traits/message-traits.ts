@@ -83,12 +83,6 @@ export function* traitsOf(message: IMessage): Steps<Traits> {
   return { terms: [...reader.terms].join('\n'), unread: [...reader.unread] };
 }
 
-/** Leaves out the terms that a search below feature level 8 would refuse. */
-export const withoutExactTerms = ({ terms, unread }: Traits): Traits => ({
-  terms: terms.replace(/^(?:exact\.|size:).*\n?/gm, ''),
-  unread,
-});
-
 interface JsonValue {
   readonly json: Uint8Array;
   readonly path: readonly JsonStep[];

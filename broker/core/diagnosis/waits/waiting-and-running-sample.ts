@@ -33,8 +33,7 @@ export interface WaitQuestion {
 export interface SampledSend extends Traits {
   /** The publish date, in ms. */
   readonly sentAt: number;
-  /** Absent from a leader of release 0.7.0 or earlier. */
-  readonly priority?: number;
+  readonly priority: number;
 }
 
 /** One delivery of a message. */
@@ -62,7 +61,7 @@ export interface WaitSample {
   readonly arrived: SampledSet;
   readonly running: SampledSet<SampledSend & SampledRun>;
   readonly finished: readonly (SampledSend & SampledRun)[];
-  /** Whether a ready, leased or scheduled message has a priority. Absent from an older leader. */
+  /** Whether a ready, leased or scheduled message has a priority. */
   readonly usesPriorities?: boolean;
 }
 

@@ -1,4 +1,3 @@
-import { incidentsFeatureLevel } from '../../../../proto/log/feature-level.ts';
 import { type IncidentChange, isSameIncident } from '../../groups/incident-records.ts';
 import type { InputOf } from '../input-and-effect-types.ts';
 import type { LeaderContext } from '../leader-context.ts';
@@ -35,8 +34,7 @@ export class IncidentWriter extends LeaderPart {
 
   #mayWrite(): boolean {
     const { isDiskFull, lacksReplicas } = this.#publishing;
-    const hasLevel = this.leader.featureLevel() >= incidentsFeatureLevel;
-    return hasLevel && !isDiskFull && !lacksReplicas && !this.#isWriting;
+    return !isDiskFull && !lacksReplicas && !this.#isWriting;
   }
 
   /** Values that were read before a purge must not enter the log after it. */

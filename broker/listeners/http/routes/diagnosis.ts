@@ -27,7 +27,6 @@ export const diagnosisRoutes = [
       'The response covers what you may see, and has values and errors only of messages that you may read. It also works while nodes are down.',
     querystring: BrokerIncidentsQuery,
     responses: { 200: { description: 'The incidents', schema: BrokerIncidents } },
-    errors: ['upgrade_needed'],
     handle: ({ router }, { identity, query }, reply) =>
       router.overview.brokerIncidents(identity, query, disconnectSignalOf(reply)),
   }),

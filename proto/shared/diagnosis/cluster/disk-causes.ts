@@ -1,7 +1,6 @@
 // The causes for a disk that fills up. cause-definition.ts explains a row.
 
 import { isLowOnSpace, lacksDiskSpace, limits } from '../../../limits.ts';
-import { pausedReplicasFeatureLevel } from '../../../log/feature-level.ts';
 import { catalogPartition } from '../../../log/partition-hash.ts';
 import { partitionsStoppedOn, replacedAfterMs } from '../../replica-catch-up.ts';
 import { listText } from '../../text/join-words.ts';
@@ -125,7 +124,6 @@ type FullDisk = Fillers & {
 
 function fullDiskFacts(node: ClusterNode, cluster: ClusterHealth): FullDisk {
   const paused = countPaused(node, cluster);
-  const isReplacing = (cluster.featureLevel ?? 0) >= pausedReplicasFeatureLevel && !node.draining;
   const { otherBytes, ...binaryLog } = fillersOf(node);
   return {
     node: node.name,
@@ -133,7 +131,7 @@ function fullDiskFacts(node: ClusterNode, cluster: ClusterHealth): FullDisk {
     ...(isFull(node) ? { otherBytes } : { freeBytes: node.freeBytes }),
     blocked: blockedBy(node, cluster),
     ...(paused > 0 && { paused }),
-    ...(paused > 0 && isReplacing && { replacedAfterMs }),
+    ...(paused > 0 && !node.draining && { replacedAfterMs }),
     ...(canBeDrained(node, cluster) && { spare: node.name }),
   };
 }

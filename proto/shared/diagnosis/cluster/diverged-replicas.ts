@@ -69,10 +69,7 @@ function nodesWithLeaderLog(partition: Partition, { nodes }: ClusterHealth): str
   return running.filter((name) => follows(name) && !hasDiverged(name));
 }
 
-/**
- * The members that are down while the leader may have committed nothing of its own. A leader of
- * 0.8.0 reports a diverged replica in that state too.
- */
+/** The members that are down while the leader has committed nothing of its own, and cannot. */
 function awaitedMembers(name: string, partition: Partition, { nodes }: ClusterHealth): string[] {
   const { divergedFrom } = partition.catchUps!.find(({ node }) => node === name)!;
   if (divergedFrom !== undefined || !partition.tooFewCopies) {

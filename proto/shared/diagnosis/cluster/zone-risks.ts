@@ -1,6 +1,5 @@
 // The causes for zones whose loss would stop the cluster. cause-definition.ts explains a row.
 
-import { zonesFeatureLevel } from '../../../log/feature-level.ts';
 import { catalogPartition } from '../../../log/partition-hash.ts';
 import { listText } from '../../text/join-words.ts';
 import { type ClusterHealth, defineNodeCause, type NodeCauseRow } from '../cause-definition.ts';
@@ -92,7 +91,7 @@ function partitionsText(stopped: readonly Partition[]): string {
 }
 
 /** Names the step that lets the cluster survive a zone, or the thing that the cluster waits for. */
-function cureFor({ nodes, partitions, copies = 0, featureLevel = 0 }: ClusterHealth): string {
+function cureFor({ nodes, partitions, copies = 0 }: ClusterHealth): string {
   const staying = nodes.filter(({ draining }) => !draining);
   // A node without a zone counts as a zone of its own.
   const zoneSizes = [...Map.groupBy(staying, (node) => node.zone ?? node).values()].map(
@@ -100,9 +99,6 @@ function cureFor({ nodes, partitions, copies = 0, featureLevel = 0 }: ClusterHea
   );
   if (zoneSizes.length < 3) {
     return `Run nodes in three zones, not in ${zoneSizes.length}.`;
-  }
-  if (featureLevel < zonesFeatureLevel) {
-    return `Replicas move to other zones at feature level ${zonesFeatureLevel}.`;
   }
   const minInSync = Math.max(...partitions.map((partition) => partition.minInSync));
   if (staying.length - Math.max(...zoneSizes) < minInSync) {

@@ -67,10 +67,7 @@ export interface FailureCause {
   /** Empty if chance would explain every pattern. */
   readonly shared: readonly SharedValue[];
   readonly workers: readonly SickWorker[];
-  /**
-   * Whether there is evidence that these messages would succeed now. Absent in the response of
-   * release 0.4.0.
-   */
+  /** Whether there is evidence that these messages would succeed now. */
   readonly succeedsAgain?: boolean;
   /** A remark on a comparison without a result: it had no successes, or it read only a sample. */
   readonly note?: string;

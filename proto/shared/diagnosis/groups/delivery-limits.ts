@@ -11,21 +11,17 @@ export type DeliveryLimit =
 
 /** The symptoms of a group's limit, and of holds and failed messages that keep back single keys. */
 export interface LimitSymptoms {
-  /** The limit that keeps the ready messages back. Releases before 0.8.0 omit it. */
+  /** The limit that keeps the ready messages back. */
   limit?: DeliveryLimit | undefined;
   /** A limit has just turned a polling consumer away. */
   isPolled?: true;
   /** The most leases of the group, if that is the limit. */
   maxLeased?: number;
-  /** Set if the rate is the limit. */
-  rateUsedUp?: true;
   /** A message of the key that `maxLeasedPerKey` limits most, if that is the limit. */
   fullKey?: {
     readonly message: string;
     readonly max: number;
     readonly cancelled?: number;
-    /** Releases before 0.8.0 set this only if the key is the limit. Later ones always do. */
-    readonly hasIdleConsumers?: boolean;
   };
   /** The message that blocks the most messages of its key, if the order of keys is the limit. */
   hotKey?: { readonly message: string; readonly blocks: number } | undefined;
@@ -39,23 +35,18 @@ export interface LimitSymptoms {
     readonly keys?: number;
     /** The number of retrying messages whose nacks have asked for a hold. */
     readonly retrying: number;
-    /** The number of ready messages on hold. Releases before 0.8.0 omit it, and the next. */
-    readonly ready?: number;
+    /** The number of ready messages on hold. */
+    readonly ready: number;
     /** When the retrying messages were first nacked. Earlier holds may have ended since. */
     readonly nackedSince?: number | undefined;
     /**
      * Set if no hold is left, but its nacked messages still wait. `until` is then their due time.
      */
     readonly hasEnded?: boolean;
-    /** Whether the hold is the limit. */
-    readonly explainsWait: boolean;
   };
   /** A failed message that keeps `blocks` later messages of its key waiting. */
   blocked?: { readonly message: string; readonly attempts: number; readonly blocks: number };
-  /**
-   * The keys of the messages that symptoms name, by id. They stand apart, because an older node
-   * shows `blocked` to every caller.
-   */
+  /** The keys of the messages that symptoms name, by id. */
   keys?: Readonly<Record<string, string>>;
 }
 
@@ -70,36 +61,16 @@ interface Part {
   readonly symptoms?: LimitSymptoms;
 }
 
-/** The limit of a group. Undefined if a leader before release 0.8.0 shows no sign of any. */
+/** The limit of a group. Undefined if no leader has named one. */
 export const deliveryLimitOf = ({ paused, symptoms }: Judged): DeliveryLimit | undefined =>
-  paused ? 'pause' : limitIn(symptoms);
-
-function limitIn({
-  limit,
-  hold,
-  rateUsedUp,
-  fullKey,
-  hotKey,
-}: LimitSymptoms): DeliveryLimit | undefined {
-  if (limit !== undefined) {
-    return limit;
-  }
-
-  const signs = [
-    ['hold', hold?.explainsWait],
-    ['rate', rateUsedUp],
-    ['maxLeasedPerKey', fullKey?.hasIdleConsumers],
-    ['keyOrder', hotKey],
-  ] as const;
-  return signs.find(([, sign]) => sign)?.[0];
-}
+  paused ? 'pause' : symptoms.limit;
 
 /**
  * The limit of a subscription with several partitions. The workers go from one to the next, so they
  * are the limit if any backlog waits for them.
  */
 export function mergeLimits(reports: readonly Part[]): DeliveryLimit | undefined {
-  const limitOfPart = ({ symptoms = {} }: Part) => limitIn(symptoms) ?? 'workers';
+  const limitOfPart = ({ symptoms }: Part) => symptoms?.limit ?? 'workers';
   const free = reports.filter((report) => limitOfPart(report) === 'workers');
   const limited = reports.find((report) => !free.includes(report));
 

@@ -16,7 +16,18 @@ function severityOfLateAcks(tries: Partial<AttemptStats>) {
     consumers: 1,
     paused: false,
     symptoms: {
-      tries: [{ failed: 5, acked: 5, isReturned: false, errors: ['lease_expired'], ...tries }],
+      tries: [
+        {
+          failed: 5,
+          acked: 5,
+          recent: { failed: 25, acked: 25, lost: 0 },
+          hasAcked: true,
+          ackedEver: 25,
+          isReturned: false,
+          errors: ['lease_expired'],
+          ...tries,
+        },
+      ],
       lateAcks: [{ count: 6, runMs: 240_000, leaseMs: 60_000 }],
     },
   };
@@ -30,10 +41,6 @@ test('a burst of late acks is a failure for a minute, and then a harmless fact',
 
 test('old late acks stay a failure while leases keep running out', () => {
   assert.is(severityOfLateAcks({ lateAckAt: now - 200_000, isReturned: true }), 'failure');
-});
-
-test('late acks stay a failure if their leader is too old to report their time', () => {
-  assert.is(severityOfLateAcks({}), 'failure');
 });
 
 test.run();

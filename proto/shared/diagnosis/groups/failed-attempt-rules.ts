@@ -23,12 +23,9 @@ const lateAcksMin = 2;
 export const isLeaseExpiryError = (error: string | undefined): boolean =>
   error === 'lease_expired' || error === expiryErrorOf(sqsConsumerPrefix);
 
-/**
- * The number of recent attempts that failed or were acked. An older leader reports only the rates
- * of five seconds.
- */
+/** The number of recent attempts that failed or were acked. */
 const recentCount = ({ tries = [] }: Symptoms, name: 'failed' | 'acked'): number =>
-  sumOf(tries, (one) => one.recent?.[name] ?? 5 * one[name]);
+  sumOf(tries, (one) => one.recent[name]);
 
 /**
  * The share of the recent attempts that failed, in percent. NaN if the leaders have seen no
@@ -41,7 +38,7 @@ export function failedPercent(symptoms: Symptoms): number {
 
 const failedOrLost = (symptoms: Symptoms, atRisk: number): number =>
   recentCount(symptoms, 'failed') +
-  sumOf(symptoms.tries ?? [], ({ recent }) => recent?.lost ?? 0) +
+  sumOf(symptoms.tries ?? [], ({ recent }) => recent.lost) +
   atRisk;
 
 /** Like `failedPercent`, but an expired or dropped message counts as a failed attempt. */
@@ -71,7 +68,7 @@ function areEnough(failures: number, symptoms: Symptoms): boolean {
  * nothing about many waiting retries, so these count as 100 %.
  */
 function storedFailedPercent({ counts, retrying = 0, symptoms }: GroupHealth): number {
-  const acked = sumOf(symptoms.tries ?? [], ({ ackedEver = 0 }) => ackedEver);
+  const acked = sumOf(symptoms.tries ?? [], ({ ackedEver }) => ackedEver);
   const failed = counts.dead + retrying;
   return retrying >= failingMin.failures ? 100 : (100 * failed) / Math.max(1, failed + acked);
 }
@@ -171,7 +168,7 @@ export function deadErrorOf({ lastDead, deadErrors = [] }: Symptoms, dead: numbe
     .sort((a, b) => b.count - a.count);
   const [commonest] = causes;
   const newest = lastDead?.error || undefined;
-  // An older leader reports only the newest error.
+  // The dead letters may not have been sampled yet.
   if (commonest === undefined) {
     return dead === 1 ? { error: newest } : { lastError: newest };
   }

@@ -2,7 +2,6 @@
 // `lateAfterMs`, and a share of failures with `allowFailuresPercent`. A row names the allowance
 // that covers its findings.
 
-import { groupOptions } from '../../../options.ts';
 import type { CauseAllowance } from '../cause-definition.ts';
 import {
   deliverableCounts,
@@ -24,7 +23,7 @@ export const allowedWait: CauseAllowance = {
   flag: '--late-after',
   isChosen: ({ options }) => options.lateAfterMs !== undefined,
   covers(health) {
-    // A leader before release 0.5.0 reports no waiting time.
+    // A leader may not have read the waiting time yet.
     const isUnknown = waitingCount(deliverableCounts(health)) > 0 && !unservedWait(health);
     return health.options.lateAfterMs === 0 || (!isUnknown && !groupLatenessOf(health));
   },
@@ -48,9 +47,6 @@ export const chosenWait: CauseAllowance = {
   },
 };
 
-/** The feature level of the option `allowFailuresPercent`. */
-const failuresLevel = groupOptions.allowFailuresPercent.level;
-
 /** `atRisk` counts the messages that have not been lost yet, but soon will be. */
 export const allowedFailures = (
   atRisk: (health: GroupHealth) => number = () => 0,
@@ -59,9 +55,6 @@ export const allowedFailures = (
   isChosen: ({ options }) => Boolean(options.allowFailuresPercent),
   covers: (health) => areFailuresAllowed(health, atRisk(health)),
   offer(health) {
-    if ((health.featureLevel ?? 0) < failuresLevel) {
-      return undefined;
-    }
     const seen = failedOrLostPercent(health.symptoms, atRisk(health));
     const withMargin = Math.min(2 * seen, (seen + 100) / 2);
     return `${offeredPercents.find((percent) => percent >= withMargin) ?? 100}%`;

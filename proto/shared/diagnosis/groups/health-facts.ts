@@ -38,14 +38,14 @@ export interface Symptoms extends LimitSymptoms {
     readonly host: string;
     readonly error: string;
     readonly since: number;
-    /** The address to which the target redirects. Releases before 0.9.0 omit it. */
+    /** The address to which the target redirects. */
     readonly location?: string | undefined;
   };
   /** The webhook waits for a connection, because its node allows only `max` for all webhooks. */
   webhookWaiting?: { readonly node: string; readonly max: number };
   /**
-   * The oldest lease, under the name that older nodes know. `hiddenMs` is an SQS worker's
-   * visibility timeout, which is also its only way to delay a retry.
+   * The oldest lease. `hiddenMs` is an SQS worker's visibility timeout, which is also its only way
+   * to delay a retry.
    */
   held?: {
     readonly consumer: string;
@@ -55,14 +55,11 @@ export interface Symptoms extends LimitSymptoms {
     /** Set if `consumer` is only the name of the user, as after a failover. */
     readonly user?: string;
   };
-  /** Messages are leased, and no consumer waits for more. Releases before 0.7.0 omit it. */
+  /** Messages are leased, and no consumer waits for more. */
   areConsumersBusy?: true;
-  /**
-   * The workers that have leased messages, by id. They stand apart, because an older node shows
-   * `held` to every caller.
-   */
+  /** The workers that have leased messages, by id. */
   holders?: Readonly<Record<string, string>>;
-  /** For each partition that has had leases lately. Releases before 0.9.0 omit it. */
+  /** For each partition that has had leases lately. */
   leaseTrends?: readonly LeaseTrend[];
   /** A ready message whose end a caller waits for. */
   awaited?: { readonly message: string };
@@ -81,7 +78,7 @@ export interface Symptoms extends LimitSymptoms {
   }[];
   /** For each partition: the messages that expired or were dropped lately. */
   lost?: readonly RecentLoss[];
-  /** The latest loss of a message that was no dead letter. Releases before 0.7.0 omit it. */
+  /** The latest loss of a message that was no dead letter. */
   lastLoss?: { readonly since: number };
   /** The next expiry of a message that has its own time to live. `since` lies in the future. */
   nextExpiry?: { readonly since: number };
@@ -119,9 +116,9 @@ export interface Symptoms extends LimitSymptoms {
   notMoved?: { readonly target: string; readonly reason: string };
   lastSend?: { readonly since: number };
   lastAck?: { readonly since: number };
-  /** Set if messages are ready. Releases before 0.5.0 omit it, so their queues are never late. */
+  /** Set if messages are ready. */
   waiting?: BacklogWait | undefined;
-  /** The oldest postponed message that lacks only a worker. Releases before 0.7.0 omit it. */
+  /** The oldest postponed message that lacks only a worker. */
   oldestRunnable?: { readonly since: number };
   contact?: ConsumerContact | undefined;
   /**
@@ -181,10 +178,7 @@ interface Judged {
   readonly isSubscription: boolean;
 }
 
-/**
- * The report of one partition's leader on a queue or subscription. An older release omits the
- * optional fields.
- */
+/** The report of one partition's leader on a queue or subscription. */
 export interface HealthReport {
   readonly counts: Readonly<Record<'ready' | 'leased' | 'scheduled' | 'dead', number>>;
   readonly retrying?: number | undefined;
@@ -215,7 +209,7 @@ export interface GroupHealth {
   readonly consumers: number;
   readonly paused: boolean;
   readonly oldestAt?: number | undefined;
-  /** The cluster's feature level, which decides the commands that advice may offer. */
+  /** The cluster's feature level. Clients of 0.9.0 choose their advice by this fact. */
   readonly featureLevel?: number;
   readonly symptoms: Symptoms;
 }
@@ -231,7 +225,6 @@ export function healthOf(
 ): GroupHealth {
   const rate = (name: keyof GroupHealth['rates']) =>
     Math.round(100 * sumOf(reports, (report) => report[name])) / 100;
-  const retrying = sumOf(reports, (report) => report.retrying ?? Number.NaN);
   const oldestAt = reports.reduce(
     (oldest, report) => Math.min(oldest, report.oldestAt ?? Infinity),
     Infinity,
@@ -243,7 +236,7 @@ export function healthOf(
       leased: sumOf(reports, ({ counts }) => counts.leased),
       dead: sumOf(reports, ({ counts }) => counts.dead),
     },
-    retrying: retrying >= 0 ? retrying : undefined,
+    retrying: sumOf(reports, (report) => report.retrying ?? 0),
     postponed: sumOf(reports, (report) => report.postponed ?? 0),
     postponedEarlier: sumOf(reports, (report) => report.postponedEarlier ?? 0),
     runnable: sumOf(reports, (report) => report.runnable ?? 0),
@@ -257,12 +250,12 @@ export function healthOf(
         : new Set(reports.flatMap((one) => one.consumers)).size,
     paused: options.paused,
     oldestAt: oldestAt < Infinity ? oldestAt : undefined,
-    symptoms: mergeSymptoms(options, reports),
+    symptoms: mergeSymptoms(reports),
   };
 }
 
-function mergeSymptoms(options: Settings, reports: readonly HealthReport[]): Symptoms {
-  const all = reports.map((report) => report.symptoms ?? guessSymptoms(options, report));
+function mergeSymptoms(reports: readonly HealthReport[]): Symptoms {
+  const all = reports.map((report) => report.symptoms ?? {});
   if (all.length === 1) {
     return all[0]!;
   }
@@ -287,15 +280,6 @@ function mergeSymptoms(options: Settings, reports: readonly HealthReport[]): Sym
 
   const postponeRule = mergePartitionRules(all.flatMap((one) => one.postponeRule ?? []));
   return postponeRule ? { ...symptoms, postponeRule } : symptoms;
-}
-
-/**
- * Infers from the counts whether a partition is full, for a leader that is too old to report
- * symptoms.
- */
-function guessSymptoms(options: Settings, { counts, bytes }: HealthReport): Symptoms {
-  const full = reachedSizeLimitOf(options, counts.ready + counts.leased + counts.scheduled, bytes);
-  return full ? { full } : {};
 }
 
 /**

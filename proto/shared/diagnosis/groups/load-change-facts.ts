@@ -5,7 +5,7 @@
  * metric is set only for a change.
  */
 export type LoadChanges = {
-  /** The start of the trouble. Release 0.5.0 does not report it. */
+  /** The start of the trouble. */
   readonly troubleSince?: string | undefined;
   /** Messages per second. */
   readonly arrivalsBefore: number;
@@ -19,7 +19,7 @@ export type LoadChanges = {
   readonly runMsBefore: number;
   readonly runMsAfter: number;
   readonly runTimeRoseAt?: string | undefined;
-  /** The jobs that have ended since the trouble began. Release 0.5.0 does not report them. */
+  /** The jobs that have ended since the trouble began. */
   readonly jobsAfter?: number | undefined;
   readonly workersBefore: number;
   /** Absent if the metrics come from a record, and the new leader has seen no job yet. */

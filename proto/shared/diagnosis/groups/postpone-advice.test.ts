@@ -51,7 +51,6 @@ function verdictOn(
     options: { leaseMs: 30_000, lateAfterMs: 60_000 },
     consumers: 4,
     paused: false,
-    featureLevel: 11,
     ...health,
     symptoms: { waiting, changes, ...symptoms },
   };
@@ -78,7 +77,7 @@ test('one command covers all culprits, and leaves slow jobs half of the slots', 
 test('the offer is also made if a job is held too long, or if a flood uses up the rate', () => {
   const held = { consumer: 'ana', message: '1-1', since: now - 600_000 };
   assert.is(advise([slow], { symptoms: { held } }).offer, advise([slow]).offer);
-  assert.is(advise([flood], { symptoms: { rateUsedUp: true } }).offer, advise([flood]).offer);
+  assert.is(advise([flood], { symptoms: { limit: 'rate' } }).offer, advise([flood]).offer);
 });
 
 test('nothing is offered that would change nothing', () => {
@@ -90,7 +89,7 @@ test('nothing is offered that would change nothing', () => {
     advise([flood], { paused: true }),
     advise([flood], { consumers: 0 }),
     advise([flood], { symptoms: { webhookDown } }),
-    advise([flood], { symptoms: { hotKey: { message: '1-1', blocks: 4_000 } } }),
+    advise([flood], { symptoms: { limit: 'keyOrder', hotKey: { message: '1-1', blocks: 4_000 } } }),
   ].map(({ offer }) => offer);
   assert.equal(new Set(offers), new Set(['']));
 });
@@ -102,7 +101,6 @@ test('while a rule works, the advice says so and offers nothing', () => {
     advise([flood], ruleWith({})),
     advise([{ ...flood, having: 0, goesOn: true }], ruleWith({ search: 'c:3', whenIdle: true })),
     advise([flood, slow], ruleWith({ or: ['b:2'], maxLeased: 2 })),
-    advise([flood], { ...ruleWith({ rate: '5/s' }), featureLevel: 8 }),
   ]) {
     assert.match(text, 'Wait: a rule already postpones these messages.');
     assert.not.match(text, /add consumers/i);
@@ -132,13 +130,6 @@ test('a rule that has ended, or that is too generous, gets an offer that adds to
   );
 });
 
-test('below feature level 9 the offer is a rate, and never replaces a rule', () => {
-  const featureLevel = 8;
-  assert.is(advise([flood, slow], { featureLevel }).offer, '--search a:1 priority:0 --rate 5/s');
-  assert.is(advise([slow], { featureLevel }).offer, '--search b:2 priority:0 --rate 6/m');
-  assert.is(advise([slow], { ...ruleWith({ rate: '5/s' }), featureLevel }).offer, '');
-});
-
 test('an offer covers no job that ranks above the other messages', () => {
   const ranked = { ...flood, othersPriority: 2 };
   const urgent = { ...slow, othersPriority: 2, isUrgent: true };
@@ -153,20 +144,11 @@ test('an offer covers no job that ranks above the other messages', () => {
 test('while a priority starves the others, no reason offers to postpone', () => {
   const starvation: WaitFinding = { ...flood, kind: 'priority', search: 'priority:0', priority: 1 };
   const held = { consumer: 'ana', message: '1-1', since: now - 600_000 };
-  for (const symptoms of [{}, { held }, { rateUsedUp: true } as const]) {
+  for (const symptoms of [{}, { held }, { limit: 'rate' } as const]) {
     const { text, offer } = advise([starvation, flood, slow], { symptoms });
     assert.is(offer, '');
     assert.match(text, 'their own queue');
   }
-});
-
-test('an offer covers only priority 0 while a leader may not report priorities', () => {
-  const featureLevel = 10;
-  assert.is(advise([flood], { featureLevel }).offer, '--search a:1 priority:0 --when-idle');
-  assert.match(
-    advise([flood], { ...ruleWith({ whenIdle: true }), featureLevel }).text,
-    'already postpones',
-  );
 });
 
 test('an offer does not tighten a rule that may cover urgent jobs', () => {
@@ -193,7 +175,7 @@ test('the row of a rule lists all its searches and conditions, also after its ti
     rowFor(ruleWith({ or: ['b:2'], whenIdle: true, maxLeased: 6, until: now - 1 })).sentence,
     '9 postponed: matches of a:1 or b:2 run when no other message can be delivered, at most 6 at once. ana set this rule. It covers no new messages. The postponed ones get at least every tenth delivery.',
   );
-  assert.equal([advisedState({}), advisedState({ featureLevel: 8 })], ['postponed', 'scheduled']);
+  assert.is(advisedState({}), 'postponed');
 });
 
 test('arrivals that a rule postpones give no early warning', () => {

@@ -8,7 +8,6 @@
 // others.
 
 import { limits } from '../../../limits.ts';
-import { sampledPriorityFeatureLevel } from '../../../log/feature-level.ts';
 import { sumOf } from '../../sum.ts';
 import { parseRatePerSecond } from '../../text/parse-rate.ts';
 import { type Advice, type AdviceInput, fullAdviceText } from '../cause-definition.ts';
@@ -19,15 +18,12 @@ import {
   type WaitCulprit,
 } from '../comparison/wait-findings.ts';
 import {
-  knowsConditions,
   type PostponeConditions,
   postponeRuleIn,
   type ReportedRule,
 } from './postponed-messages.ts';
 
 const hourMs = 3_600_000;
-/** The share of the workers' time that a rate leaves to the culprit. */
-const culpritShare = 1 / 4;
 
 const separateQueue =
   'To keep the jobs of lower priority moving, give them their own queue and workers.';
@@ -35,7 +31,7 @@ const separateQueue =
 /** Adds the offer to the advice for a wait, if postponing its culprits would help the others. */
 export function withPostponeOffer(advice: Advice, { facts, verdict, own }: AdviceInput): Advice {
   const found = culpritsIn(verdict);
-  const ceiling = ceilingOf(found, facts);
+  const ceiling = ceilingOf(found);
   const culprits = found
     .filter(({ isUrgent }) => !isUrgent)
     .map((culprit) => ({ ...culprit, search: upTo(ceiling, culprit.search) }));
@@ -55,9 +51,7 @@ export function withPostponeOffer(advice: Advice, { facts, verdict, own }: Advic
     return advice;
   }
 
-  const options = knowsConditions(facts)
-    ? optionsWithConditions(inTheWay, rule)
-    : optionsWithRate(inTheWay[0]!, rule, facts);
+  const options = postponeOptions(inTheWay, rule);
   if (options === undefined) {
     return advice;
   }
@@ -74,19 +68,10 @@ export function withPostponeOffer(advice: Advice, { facts, verdict, own }: Advic
 
 const isSlow = ({ kind }: WaitCulprit): boolean => kind === 'slow';
 
-/**
- * The highest priority that an offer may cover. Undefined if the queue uses no priorities. An older
- * leader does not report that, so only priority 0 is safe then.
- */
-function ceilingOf(
-  culprits: readonly WaitCulprit[],
-  facts: AdviceInput['facts'],
-): number | undefined {
+/** The highest priority that an offer may cover. Undefined if the queue uses no priorities. */
+function ceilingOf(culprits: readonly WaitCulprit[]): number | undefined {
   const known = culprits.flatMap(({ othersPriority }) => othersPriority ?? []);
-  if (known.length > 0) {
-    return Math.min(...known);
-  }
-  return Number(facts.featureLevel) < sampledPriorityFeatureLevel ? 0 : undefined;
+  return known.length > 0 ? Math.min(...known) : undefined;
 }
 
 const upTo = (ceiling: number | undefined, search: string): string =>
@@ -122,7 +107,7 @@ function isAtWork(
   if (rule.endsInMs === 0 || !culprits.every(isCovered)) {
     return false;
   }
-  if (!knowsConditions(facts) || !hasConditions(rule)) {
+  if (!hasConditions(rule)) {
     return true;
   }
 
@@ -146,7 +131,7 @@ function halfOfSlots(culprits: readonly WaitCulprit[]): number | undefined {
 }
 
 /** The options that postpone all culprits. Undefined if the rule cannot hold their searches. */
-function optionsWithConditions(
+function postponeOptions(
   culprits: readonly WaitCulprit[],
   rule: ReportedRule | undefined,
 ): string[] | undefined {
@@ -177,38 +162,4 @@ function conditionsFor(
     return {};
   }
   return { whenIdle: true, maxLeased: rule?.maxLeased ?? halfOfSlots(culprits), rate: rule?.rate };
-}
-
-/**
- * The options below feature level 9, where a rule has one search and a rate. Undefined if the
- * command would undo a rule, or if the workers' rate is not known.
- */
-function optionsWithRate(
-  culprit: WaitCulprit,
-  rule: ReportedRule | undefined,
-  facts: AdviceInput['facts'],
-): string[] | undefined {
-  if ((rule && rule.endsInMs !== 0) || facts.outPerSecond === undefined) {
-    return undefined;
-  }
-  const rate = rateText(culpritShare * sparePerSecond(culprit, facts));
-  return ['--search', culprit.search, '--rate', rate];
-}
-
-/** The rate at which the workers could finish the culprit's jobs beside the others. */
-function sparePerSecond({ runMs, having }: WaitCulprit, facts: AdviceInput['facts']): number {
-  const out = Number(facts.outPerSecond);
-  // Slow jobs finish more seldom than the queue's rate suggests. `having` is the number of slots
-  // that they use.
-  if (runMs) {
-    return (1_000 * (having || 1)) / runMs;
-  }
-  return Math.max(out - Number(facts.arrivalsBefore ?? 0), out * culpritShare);
-}
-
-/** A rate as a command takes it, rounded down. It is at least one a minute. */
-function rateText(perSecond: number): string {
-  return perSecond >= 1
-    ? `${Math.floor(perSecond)}/s`
-    : `${Math.max(1, Math.floor(60 * perSecond))}/m`;
 }

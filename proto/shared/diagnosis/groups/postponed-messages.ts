@@ -1,6 +1,5 @@
 // The row of a queue that postpones messages, and its rule as other advice reads it.
 
-import { conditionsFeatureLevel } from '../../../log/feature-level.ts';
 import { defineQueueCause, type Reason } from '../cause-definition.ts';
 import { formatAge, formatCount, instantOf } from '../format-text.ts';
 
@@ -15,8 +14,8 @@ export interface PostponeConditions {
 export interface ReportedRule extends PostponeConditions {
   /** Empty for a user who may not read the messages. */
   readonly searches: readonly string[];
-  /** The time for which it still covers new messages. Release 0.5.0 does not report it. */
-  readonly endsInMs: number | undefined;
+  /** The time for which it still covers new messages. */
+  readonly endsInMs: number;
 }
 
 type RuleFacts = {
@@ -36,17 +35,13 @@ export function postponeRuleIn(verdict: readonly Reason[]): ReportedRule | undef
 }
 
 function ruleOf(facts: RuleFacts): ReportedRule | undefined {
-  const { search, or = '[]', rate, whenIdle, maxLeased, until, endsInMs } = facts;
+  const { search, or = '[]', rate, whenIdle, maxLeased, until, endsInMs = 0 } = facts;
   if (until === undefined) {
     return undefined;
   }
   const searches = search === undefined ? [] : [search, ...JSON.parse(or)];
   return { searches, rate, whenIdle: whenIdle === 1, maxLeased, endsInMs };
 }
-
-/** Whether a finding comes from a cluster whose rules have conditions and several searches. */
-export const knowsConditions = (facts: { readonly featureLevel?: unknown }): boolean =>
-  Number(facts.featureLevel) >= conditionsFeatureLevel;
 
 /** Says when the matches of a rule run: "at most 4 at once, at 5/s". Empty without a condition. */
 export function conditionsText(
@@ -71,7 +66,7 @@ function fateText(rule: PostponeConditions): string {
   return conditions === '' ? 'wait' : `run ${conditions}`;
 }
 
-function endText({ endsInMs = 0, whenIdle }: ReportedRule): string {
+function endText({ endsInMs, whenIdle }: ReportedRule): string {
   if (endsInMs > 0) {
     return `It ends in ${formatAge(endsInMs)}.`;
   }
@@ -134,8 +129,8 @@ export const postponedRow = defineQueueCause({
   },
   title: 'Postponed',
   effect: 'none',
-  advise: ({ facts, own }) => ({
-    look: own('browse', '--state', knowsConditions(facts) ? 'postponed' : 'scheduled'),
+  advise: ({ own }) => ({
+    look: own('browse', '--state', 'postponed'),
     text: 'Check that the workers can take all postponed messages.',
     repair: { command: own('retry', '--postponed'), isSafe: false },
     key: ['undoPostpone', 'makes them ready again'],

@@ -27,18 +27,6 @@ test('a backlog that more consumers would not shrink does not count as falling b
   ]);
 });
 
-test('the signs of a leader before release 0.8.0 still name its limit', () => {
-  const fullKey = { message: '1-1', max: 1 };
-  const hold = { since: 0, until: 9_000, worker: 'web-1', message: '1-1', retrying: 1 };
-
-  assert.equal(causesWith({ rateUsedUp: true }), ['rate_limited']);
-  assert.equal(causesWith({ hold: { ...hold, explainsWait: true } }), ['on_hold']);
-  assert.equal(causesWith({ fullKey: { ...fullKey, hasIdleConsumers: true } }), ['key_at_limit']);
-  assert.equal(causesWith({ fullKey: { ...fullKey, hasIdleConsumers: false } }), [
-    'falling_behind',
-  ]);
-});
-
 test('a hot key limits a subscription only while no other partition has a backlog', () => {
   const beside = (ready: number) =>
     mergeLimits([
@@ -53,7 +41,17 @@ test('a hot key limits a subscription only while no other partition has a backlo
 test('an unhealthy node replaces the findings that may follow from it, and leaves the others', () => {
   const held = { consumer: 'ana', message: '1-1', since: -100_000 };
   const failing = (error: string) => ({
-    tries: [{ failed: 5, acked: 5, isReturned: true, errors: [error] }],
+    tries: [
+      {
+        failed: 5,
+        acked: 5,
+        recent: { failed: 25, acked: 25, lost: 0 },
+        hasAcked: true,
+        ackedEver: 25,
+        isReturned: true,
+        errors: [error],
+      },
+    ],
   });
   const slow = { kind: 'store_slow', node: 'n3' };
   const hung = { kind: 'store_hung', node: 'n3' };

@@ -131,9 +131,7 @@ function adviseOnChanges({ facts, reason, verdict, own }: AdviceInput): Advice {
   const add = isUsual
     ? 'Add consumers.'
     : 'Check that the jobs take no longer than usual, and then add consumers.';
-  // A leader before release 0.8.0 does not name its limit.
-  const more = facts.limit ? undefined : 'If an option limits delivery, raise that limit instead.';
-  return { look: own('consumers'), text: add, more };
+  return { look: own('consumers'), text: add };
 }
 
 function adviseOnMaxLeased(maxLeased: number, own: AdviceInput['own']): Advice {

@@ -20,7 +20,6 @@ import {
   byMessages,
   countByKind,
   distinctGroups,
-  groupCount,
   groupKey,
   withTotals,
   worstGroupFirst,
@@ -29,20 +28,10 @@ import { type FindingMetadata, type GroupFinding, groupFindings } from './incide
 
 export type FindingAnnotationsOf = (group: AffectedGroup, cause: BrokerCause) => FindingMetadata;
 
-/** The metadata that follows from the list of causes alone, for a node before release 0.8.0. */
-function guessMetadata(
-  { problem }: AffectedGroup,
-  { kind, title, facts }: BrokerCause,
-): FindingMetadata {
-  const reason = { cause: problem, facts };
-  const effect = facts.state === 'late' ? 'late' : effectOf(reason);
-  return { effect, summary: kind === 'error' ? title : findingSummaryOf(reason) };
-}
-
 /** Lists the incidents, the worst first. Each finding of the causes is in exactly one. */
 export function* incidentSteps(
   causes: readonly BrokerCause[],
-  metadataOf: FindingAnnotationsOf = guessMetadata,
+  metadataOf: FindingAnnotationsOf,
 ): Steps<CurrentIncident[]> {
   const findings: GroupFinding[] = [];
   for (const cause of causes) {
@@ -68,14 +57,15 @@ export function* incidentSteps(
 /** Lists the incidents of a few causes, without yielding. */
 export const incidentsOf = (
   causes: readonly BrokerCause[],
-  metadataOf?: FindingAnnotationsOf,
+  metadataOf: FindingAnnotationsOf,
 ): CurrentIncident[] => runAllSteps(incidentSteps(causes, metadataOf));
 
 /** The listed queues and subscriptions of an incident, the worst first. */
 export const incidentGroupsOf = ({ causes }: Pick<CurrentIncident, 'causes'>): AffectedGroup[] =>
   distinctGroups(causes.flatMap(({ affected }) => affected));
 
-function incidentWithoutQueues(cause: BrokerCause): CurrentIncident {
+/** The incident of a cause that affects no queue or subscription. */
+export function incidentWithoutQueues(cause: BrokerCause): CurrentIncident {
   const { id, kind, title, facts } = cause;
   const harm = harmWithoutQueues(cause);
   const ofClients = clientRowOf(kind) && clientIncidentFields(facts);
@@ -102,8 +92,7 @@ function incidentOf(key: string, findings: readonly GroupFinding[]): CurrentInci
   const byCause = Map.groupBy(findings, ({ cause }) => cause);
   const causes = Array.from(byCause, ([cause, own]) => narrowed(cause, own));
   const groups = incidentGroupsOf({ causes });
-  const isCut = groupCount(causes[0]!) > groups.length;
-  const { queues, subscriptions } = isCut ? causes[0]! : countByKind(groups);
+  const { queues, subscriptions } = countByKind(groups);
 
   const troubles = findings.filter(({ group }) => group.severity !== 'fine');
   const present = effectNames.filter((name) => troubles.some(({ effect }) => effect === name));
@@ -147,7 +136,10 @@ function wordsOf(leads: readonly GroupFinding[], present: readonly CauseEffect[]
 
   // The culprit of an error in one queue says nothing about the other queues.
   const isAgreed = leads.every(({ summary }) => summary === lead.summary);
-  const summary =
-    isAgreed || lead.culprit ? lead.summary : guessMetadata(lead.group, lead.cause).summary;
+  const summary = isAgreed || lead.culprit ? lead.summary : summaryOfCause(lead);
   return { title: capitalized(joinWords(states)), ...(summary && { summary }) };
 }
+
+/** The summary that follows from a finding's cause alone. */
+const summaryOfCause = ({ cause: { kind, title, facts }, group }: GroupFinding) =>
+  kind === 'error' ? title : findingSummaryOf({ cause: group.problem, facts });

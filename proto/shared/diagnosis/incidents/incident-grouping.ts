@@ -56,10 +56,8 @@ export function* groupFindings(
 
 /** The scope of a finding in its queue. Undefined if its cause is one incident in all queues. */
 function scopeOf({ cause, group, effect }: GroupFinding) {
-  // An older node lists only the worst queues of a cause, so the rest could not be placed.
-  const isCut = cause.affected.length < groupCount(cause);
   const isOwn = cause.kind === group.problem && group.severity !== 'fine';
-  return isOwn && !isCut ? effects[effect].scope : undefined;
+  return isOwn ? effects[effect].scope : undefined;
 }
 
 const roleOf = ({ group }: GroupFinding) => queueRowOf(group.problem)?.role;

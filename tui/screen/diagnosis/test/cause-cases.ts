@@ -69,7 +69,17 @@ export const queueCases: Readonly<Record<string, QueueCase>> = {
     health: {
       options: { leaseMs: 5_000 },
       symptoms: {
-        tries: [{ failed: 5, acked: 5, isReturned: false, errors: [] }],
+        tries: [
+          {
+            failed: 5,
+            acked: 5,
+            recent: { failed: 25, acked: 25, lost: 0 },
+            hasAcked: true,
+            ackedEver: 25,
+            isReturned: false,
+            errors: [],
+          },
+        ],
         lateAcks: [{ count: 6, runMs: 8_020, leaseMs: 5_000 }],
       },
     },
@@ -78,7 +88,19 @@ export const queueCases: Readonly<Record<string, QueueCase>> = {
   failing: {
     health: {
       retrying: 20,
-      symptoms: { tries: [{ failed: 5, acked: 5, isReturned: false, errors: [secret] }] },
+      symptoms: {
+        tries: [
+          {
+            failed: 5,
+            acked: 5,
+            recent: { failed: 25, acked: 25, lost: 0 },
+            hasAcked: true,
+            ackedEver: 25,
+            isReturned: false,
+            errors: [secret],
+          },
+        ],
+      },
     },
     says: `Failing: ${secret}. 50% of recent attempts failed, 20 waiting for a retry.`,
   },
@@ -138,13 +160,14 @@ export const queueCases: Readonly<Record<string, QueueCase>> = {
     health: {
       counts,
       symptoms: {
+        limit: 'hold',
         hold: {
           since,
           until: now + 25_000,
           worker: secret,
           message: '1-1',
           retrying: 0,
-          explainsWait: true,
+          ready: 50,
         },
       },
     },
@@ -162,7 +185,7 @@ export const queueCases: Readonly<Record<string, QueueCase>> = {
     says: `Key "${secret}" is at its limit of 2 leased, so its other messages wait.`,
   },
   rate_limited: {
-    health: { counts, options: { leaseMs: 30_000, rate: '5/s' }, symptoms: { rateUsedUp: true } },
+    health: { counts, options: { leaseMs: 30_000, rate: '5/s' }, symptoms: { limit: 'rate' } },
     says: 'Rate limit 5/s is used up, 50 waiting.',
   },
   falling_behind: {

@@ -113,7 +113,7 @@ function withStatus(
 }
 
 test('the map shows the zones, and warns if the loss of one would stop partitions', () => {
-  const cluster = { ...clusterOf(5, 32), copies: 3, featureLevel: 8 };
+  const cluster = { ...clusterOf(5, 32), copies: 3, featureLevel: 11 };
   for (const [index, node] of cluster.nodes.entries()) {
     node.zone = `eu-west-1${'aabbc'[index]}`;
   }

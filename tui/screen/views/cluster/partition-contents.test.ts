@@ -32,9 +32,9 @@ test('the names of a partition are limited, and its content is unknown if the no
     assert.equal(await countsOf({ partition: 1 }), [21, 21]);
     assert.is(await countsOf({ partition: 999 }).catch(({ code }) => code), 'invalid_request');
 
-    client.partitionContents = () => Promise.reject(new Error('Too old.'));
+    client.partitionContents = () => Promise.reject(new Error('No leader.'));
     await ui.press('4l');
-    await ui.until(/▸ +1 .* unknown.*Holds +unknown. Too old./s);
+    await ui.until(/▸ +1 .* unknown.*Holds +unknown. No leader./s);
   }));
 
 test.run();

@@ -62,12 +62,8 @@ const knownResults = new WeakMap<ResultFields, string>();
 
 /** A job's result for display. It is decoded only if it states its format. */
 export function readableResult(result: ResultFields): string {
-  if (!knownResults.has(result)) {
+  return knownResults.getOrInsertComputed(result, () => {
     const message = { contentType: result.resultContentType, payloadBase64: result.resultBase64 };
-    knownResults.set(
-      result,
-      readableSummary(message, {}, () => resultText(result)),
-    );
-  }
-  return knownResults.get(result)!;
+    return readableSummary(message, {}, () => resultText(result));
+  });
 }

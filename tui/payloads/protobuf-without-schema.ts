@@ -28,9 +28,7 @@ function readFields(reader: Reader, depth: number, group?: number): MapEntries {
     if (number === 0) {
       throw new Error('a field has the number 0');
     }
-    const values = fields.get(number) ?? [];
-    values.push(readValue(reader, number, wireType, depth));
-    fields.set(number, values);
+    fields.getOrInsert(number, []).push(readValue(reader, number, wireType, depth));
   }
 
   return new MapEntries(

@@ -163,11 +163,9 @@ function unlessHealed(
   if (!report?.text.includes('has no leader')) {
     return report;
   }
-  if (!leaderlessSince.has(report)) {
-    leaderlessSince.set(report, connection.now());
-  }
+  const since = leaderlessSince.getOrInsert(report, connection.now());
   const isHealed = connection.cluster().value?.partitions.every(({ leader }) => leader !== '');
-  return isHealed && connection.now() - leaderlessSince.get(report)! > 3_000 ? undefined : report;
+  return isHealed && connection.now() - since > 3_000 ? undefined : report;
 }
 
 /**

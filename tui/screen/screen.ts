@@ -146,10 +146,7 @@ export class Screen {
    * state.
    */
   keep<T>(create: (screen: Screen) => T): T {
-    if (!this.#kept.has(create)) {
-      this.#kept.set(create, create(this));
-    }
-    return this.#kept.get(create) as T;
+    return this.#kept.getOrInsertComputed(create, () => create(this)) as T;
   }
 
   /** The view's page, then the pages that are open over it. */

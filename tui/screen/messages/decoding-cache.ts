@@ -102,10 +102,9 @@ export class DecodingCache {
 
   /** Whether a payload has something to decode. */
   isEncoded(message: Decodable): boolean {
-    if (!this.#isEncoded.has(message.bytes)) {
-      this.#isEncoded.set(message.bytes, isEncoded(message, this.choiceFor(message)));
-    }
-    return this.#isEncoded.get(message.bytes)!;
+    return this.#isEncoded.getOrInsertComputed(message.bytes, () =>
+      isEncoded(message, this.choiceFor(message)),
+    );
   }
 
   /** Decodes a whole payload at once. Use it only for the selected message. */
@@ -151,11 +150,9 @@ export class DecodingCache {
 
 /** Reads a cache of at most `sizeMax` entries. A new entry replaces the oldest. */
 function cached<T>(cache: Map<string, T>, key: string, sizeMax: number, create: () => T): T {
-  if (!cache.has(key)) {
-    cache.set(key, create());
-  }
+  const value = cache.getOrInsertComputed(key, create);
   if (cache.size > sizeMax) {
     cache.delete(cache.keys().next().value!);
   }
-  return cache.get(key)!;
+  return value;
 }

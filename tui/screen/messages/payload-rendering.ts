@@ -55,10 +55,7 @@ function hasJson({ bytes, isJson }: Content): boolean {
   if (isJson) {
     return true;
   }
-  if (!recognised.has(bytes)) {
-    recognised.set(bytes, isJsonDocument(bytes));
-  }
-  return recognised.get(bytes)!;
+  return recognised.getOrInsertComputed(bytes, isJsonDocument);
 }
 
 const unwrapped = new WeakMap<Buffer, Buffer | undefined>();
@@ -69,11 +66,10 @@ export function jsonOf(content: Content): Buffer | undefined {
   if (hasJson(content)) {
     return bytes;
   }
-  if (!unwrapped.has(bytes)) {
+  return unwrapped.getOrInsertComputed(bytes, () => {
     const json = unwrapPayload(bytes);
-    unwrapped.set(bytes, json && Buffer.from(json));
-  }
-  return unwrapped.get(bytes);
+    return json && Buffer.from(json);
+  });
 }
 
 /** The formats in which bytes can be shown without decoding, the best first. */

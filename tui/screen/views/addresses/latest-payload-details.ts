@@ -29,10 +29,7 @@ export function valuesOf(row: AddressRow): AddressValue[] {
     isJson: false,
     bytes: Buffer.from(payloadBase64, 'base64'),
   });
-  if (!decoded.has(row)) {
-    decoded.set(row, values.map(decode));
-  }
-  return decoded.get(row)!;
+  return decoded.getOrInsertComputed(row, () => values.map(decode));
 }
 
 const fieldsMax = 200;

@@ -10,8 +10,7 @@ export const notHeldReasons = {
   no_delay: 'A hold needs a delayMs above 0.',
   no_key: 'To hold a key, the message needs one, and delivery must be ordered or fair by key.',
   too_many_keys: 'Too many keys are held already.',
-  half_life: 'Too many messages are about to expire, or the node is too old to let them pass.',
-  older_node: 'The node is too old for holds. Upgrade it.',
+  half_life: 'Too many messages are about to expire.',
 } as const;
 export type NotHeldReason = keyof typeof notHeldReasons;
 

@@ -3,21 +3,18 @@ export const identityHeader = 'chasqui-broker';
 
 /**
  * The facts that tell one broker from another. A restored backup has the cluster id of its
- * original, so the timeline counts too. Of a node before 0.7.0, only the cluster id can be known.
+ * original, so the timeline counts too. An access token names only the cluster id.
  */
 export interface BrokerIdentity {
   /** The cluster id. Empty while a starting node waits for its store or its cluster. */
   readonly cluster: string;
   readonly timeline?: string;
-  /** The cluster's feature level, which says whether the cluster may have older nodes. */
+  /** The cluster's feature level. The SDK of release 0.9.0 reads it. */
   readonly level?: number;
 }
 
 /** The timeline that a single node shows. No cluster has it. */
 export const standaloneTimeline = 'standalone';
-
-/** The feature level from which every node of a cluster sends `identityHeader`. */
-export const identityFeatureLevel = 10;
 
 /** The reasons why a client does not use a learned address, for error messages. */
 export const distrustReasons = {

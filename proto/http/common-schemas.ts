@@ -210,7 +210,7 @@ export const MessageFields = {
   contentType: Type.String(),
   key: optionalString(),
   dedupId: optionalString({
-    description: 'The dedup id that the message was sent with. Absent before release 0.4.0',
+    description: 'The dedup id that the message was sent with',
   }),
   address: optionalString({ description: 'The topic and path, for messages of topics' }),
   retain: optionalBoolean({
@@ -254,7 +254,7 @@ export const Duplicates = exactObject(
   { count: Counter, since: Instant },
   {
     description:
-      'The sends that were ignored because of their dedup ids. A leader counts them in memory, so `since` moves with a restart or a new leader. Absent if there is none, or if a leader is older than 0.9.0',
+      'The sends that were ignored because of their dedup ids. A leader counts them in memory, so `since` moves with a restart or a new leader. Absent if there is none',
   },
 );
 export type Duplicates = Static<typeof Duplicates>;

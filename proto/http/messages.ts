@@ -216,12 +216,10 @@ export const ReceiveRequest = component('ReceiveRequest', {
   process: optionalString({
     minLength: 1,
     maxLength: limits.consumerLengthMax,
-    description:
-      'host:pid of the worker. Nodes before 0.4.0 refuse it, so send it only after a response with the header `Chasqui-Takes: process`',
+    description: 'host:pid of the worker',
   }),
   readyOnly: optionalBoolean({
-    description:
-      'true: deliver no postponed message. A node before 0.7.0 refuses it, and a leader before 0.7.0 ignores it',
+    description: 'true: deliver no postponed message',
   }),
 });
 export type ReceiveRequest = Static<typeof ReceiveRequest>;
@@ -502,11 +500,10 @@ export const MessageStatus = component('MessageStatus', {
   ...MessageFields,
   uuid: optionalString({
     description:
-      'Unlike `id`, it never repeats after a restore or in another broker. Absent below feature level 6',
+      'Unlike `id`, it never repeats after a restore or in another broker. Absent for a message that was stored below feature level 6',
   }),
   dedupId: optionalString({
-    description:
-      'In a queue with `dedupUntil: end`, it is empty if the message has none. Absent before release 0.4.0',
+    description: 'In a queue with `dedupUntil: end`, it is empty if the message has none',
   }),
   hiddenSubscriptions: optionalInteger({
     minimum: 0,

@@ -101,7 +101,7 @@ export const groupFields = {
   runnable: Type.Optional({
     ...Counter,
     description:
-      'The part of `postponed` that its rule would let an idle worker have now. Absent without `postponed`, or if a leader is older than 0.7.0',
+      'The part of `postponed` that its rule would let an idle worker have now. Absent without `postponed`',
   }),
   postponeRule: Type.Optional(
     exactObject(publicRuleFields, { description: 'Its search is at `GET …/postponement`' }),

@@ -34,8 +34,7 @@ export const MatchesPage = component('MatchesPage', {
     description: 'When the newest of these messages was published',
   }),
   mayExpire: optionalBoolean({
-    description:
-      'true: a time to live applies to some of these messages. Leaders before 0.7.0 do not report it',
+    description: 'true: a time to live applies to some of these messages',
   }),
   cursor: optionalString(),
 });
@@ -59,18 +58,16 @@ export const PostponeRequest = component('PostponeRequest', {
   or: Type.Optional(
     Type.Array(SearchQuery, {
       maxItems: limits.postponeOrMax,
-      description: 'Further searches, whose matches the rule covers too. Needs feature level 9',
+      description: 'Further searches, whose matches the rule covers too',
     }),
   ),
   whenIdle: optionalBoolean({
-    description:
-      'true: a match is delivered only if no other message can be. Needs feature level 9',
+    description: 'true: a match is delivered only if no other message can be',
   }),
   maxLeased: optionalInteger({
     minimum: 1,
     maximum: limits.leasedMax,
-    description:
-      'A match is delivered only if fewer than this many are running. Needs feature level 9',
+    description: 'A match is delivered only if fewer than this many are running',
   }),
   rate: optionalString({ description: `Matches run at most at ${rateRule}` }),
   forMs: optionalInteger({
@@ -105,8 +102,7 @@ export const Postponement = component('Postponement', {
   },
   postponedEarlier: Type.Optional({
     ...Counter,
-    description:
-      'The part of `postponed` that waits under earlier rules. Absent without `rule`, and below feature level 10, where a rule takes over all postponed messages',
+    description: 'The part of `postponed` that waits under earlier rules. Absent without `rule`',
   }),
   ready: Counter,
   rule: Type.Optional(

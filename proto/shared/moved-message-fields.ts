@@ -1,5 +1,4 @@
-// The copy that `queue move` makes of a message. A node makes it, or the command does for a cluster
-// below feature level 11.
+// The copy that `queue move` makes of a message.
 import { deadHeaderPrefix } from '../options.ts';
 
 /**

@@ -26,7 +26,6 @@ import { Grants, ServiceTokens } from './resources/grants-and-tokens.ts';
 import type { ConsumerContext } from './resources/group-client.ts';
 import { Messages } from './resources/low-level-message-calls.ts';
 import { MqttClients } from './resources/mqtt-clients.ts';
-import { explainMissingIncidents } from './resources/older-node-errors.ts';
 import { QueueClient, type QueueDependencies } from './resources/queue-client.ts';
 import { Queues } from './resources/queues.ts';
 import { Schedules } from './resources/schedules.ts';
@@ -110,7 +109,7 @@ export class Chasqui implements AsyncDisposable {
       cluster: (call) => this.cluster(call),
       isUnreachable: () => transport.isUnreachable,
       spreadOf: async (topic, call) =>
-        (await Topics.definition(this.topics, topic, call)).partitions.length,
+        (await this.topics.definition(topic, call)).partitions.length,
     });
     this.users = new Users(calls);
     this.grants = new Grants(calls);
@@ -279,13 +278,10 @@ export class Chasqui implements AsyncDisposable {
   /**
    * Lists the times when queues and subscriptions were late or failed, newest first, as far as you
    * may see them.
-   * @throws ChasquiError `upgrade_needed`.
    */
   incidents(query: BrokerIncidentsQuery = {}, options: CallOptions = {}): Promise<BrokerIncidents> {
     const path = statsPaths.incidents;
-    return this.#calls
-      .ask<BrokerIncidents>({ ...options, method: 'GET', path, query, repeatable: true })
-      .catch(explainMissingIncidents);
+    return this.#calls.ask({ ...options, method: 'GET', path, query, repeatable: true });
   }
 
   /** Returns the cluster's status, as the responding node sees it. */
@@ -302,11 +298,7 @@ export class Chasqui implements AsyncDisposable {
       repeatable: false,
     } as const;
     const views = await this.#calls.askEach<api.Cluster>({ ...call, resultField: 'nodes' });
-    return [...views].map(([url, view]) => {
-      // An older node does not say its name.
-      const node = view.node ?? view.nodes.find(({ address }) => address === url)?.name;
-      return node === undefined ? view : { ...view, node };
-    });
+    return [...views.values()];
   }
 
   /**
@@ -376,7 +368,7 @@ export class Chasqui implements AsyncDisposable {
   /**
    * Changes only the given settings. For admins. The replication factor (`copies`) can only rise.
    * At three or more, a `minInSync` of 1 rises to 2. @throws ChasquiError `forbidden`,
-   * `invalid_request`, `upgrade_needed`
+   * `invalid_request`
    */
   async updateClusterSettings(
     patch: api.ClusterSettingsPatch,
@@ -437,7 +429,7 @@ export class Chasqui implements AsyncDisposable {
   /**
    * Replaces the key that signs tokens. All log-in sessions and signed tokens are revoked,
    * including this client's. For admins.
-   * @throws ChasquiError `forbidden`, `upgrade_needed`
+   * @throws ChasquiError `forbidden`
    */
   async replaceSigningKey(options: CallOptions = {}): Promise<api.KeyReplacement> {
     refuseUnknownOptions(options, 'replaceSigningKey(…)');

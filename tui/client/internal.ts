@@ -35,7 +35,7 @@ export { type PayloadJson, payloadBytes } from './receive/payload-bytes.ts';
 export { releaseAll, SettleRate } from './receive/prefetcher.ts';
 export { ReceivedMessage } from './receive/received-message.ts';
 export { Settler } from './receive/settler.ts';
-export { Groups } from './resources/groups.ts';
+export type { Groups } from './resources/groups.ts';
 export { messageEndText } from './resources/job-result-encoding.ts';
 export { matchPages } from './resources/message-search-actions.ts';
 export type { GroupMessages } from './resources/receive-settle-browse-calls.ts';

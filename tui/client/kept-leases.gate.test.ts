@@ -84,16 +84,4 @@ test('a late ack counts, and does not make the other acks of its batch late', ()
     assert.equal(await Promise.all(acks), ['acked', 'stale_lease', 'acked', 'stale_lease']);
   }));
 
-test('below feature level 5 a single node logs no leases, and refuses late acks', () =>
-  withRestarts({ maxFeatureLevel: 4 }, async ({ client, restart }) => {
-    await client.queues.create({ name: 'jobs', leaseMs: 3_600_000 });
-    const jobs = client.queue('jobs');
-    await jobs.send({ payload: 1 });
-    await jobs.receiveBatch({ waitMs: 0 });
-    await restart();
-    const [again] = await jobs.receiveBatch({ waitMs: 0 });
-    assert.is(again?.attempt, 1);
-    assert.is(await again!.ack({ late: true }).catch(({ code }) => code), 'upgrade_needed');
-  }));
-
 test.run();

@@ -125,6 +125,22 @@ test('a missing permission is reported before any question, in the same words on
     );
   }));
 
+test('a full subscription refuses a correction for which it would drop another message', () =>
+  withCommands(async ({ run }) => {
+    await using client = await connect();
+    await run('topic create t');
+    await run('sub create s t/# --max-length 1 --overflow drop-oldest');
+    await run('topic publish t/eu 1');
+    const [id] = await rejectAll(client, 'sub', 's');
+    await run('topic publish t/eu 2');
+
+    assert.match((await run(`sub resend s ${id} 3`)).err, 'would drop another message');
+    assert.equal(
+      (await run('sub browse s')).rows.map(({ payload }) => payload),
+      [2],
+    );
+  }));
+
 test('a dead letter is resent once, and a stopped redrive says how far it came', () =>
   withCommands(async ({ run }) => {
     await using client = await connect();

@@ -31,7 +31,6 @@ import * as schedule from './schedules/schedule-commands.ts';
 import { type LoggedIn, login, logout, register } from './session/register-and-login-commands.ts';
 import * as sub from './subscriptions/subscription-commands.ts';
 import * as token from './token/token-commands.ts';
-import { previewDeletion } from './topics/deletion-plan.ts';
 import * as topic from './topics/topic-commands.ts';
 import * as user from './users/user-commands.ts';
 
@@ -41,7 +40,6 @@ export {
   listedByName,
   messageValues,
   parseDuration,
-  previewDeletion,
   publishTimeName,
   type VerifiedBroker,
   verifyBrokerAddress,

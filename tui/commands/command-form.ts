@@ -143,8 +143,7 @@ export class CommandForm {
     const isNamed = this.fields.every(({ name, required }) => !required || values[name]);
     const present =
       isNamed && (await this.#command.current?.(values, screenContext(client, values)));
-    // A closed broker creates private resources. An older node has no settings, and is never
-    // closed.
+    // A closed broker creates private resources.
     const settings =
       defaults.private && !present
         ? await client?.clusterSettings().catch(() => undefined)

@@ -129,26 +129,4 @@ test('contradicting options are invalid_options, and values out of range invalid
     assert.equal([...new Set(codes)], ['invalid_request']);
   }));
 
-test('below feature level 3 the options are refused, and other messages are still accepted', () =>
-  withCommands(
-    async ({ run }) => {
-      await run('queue create q');
-      for (const words of [
-        'create r --ordered key',
-        'update q --rate 1/s',
-        'update q --retry-delay 1s',
-        'send q 1 --priority 1',
-      ]) {
-        assert.match((await run(`queue ${words}`)).err, 'upgrade_needed');
-      }
-      await using client = await connect();
-      const send = (options: object) => codeOf(client.queue('q').send({ payload: 1, ...options }));
-      assert.equal(
-        [await send({ maxAttempts: 2 }), await send({})],
-        ['upgrade_needed', 'accepted'],
-      );
-    },
-    { maxFeatureLevel: 2 },
-  ));
-
 test.run();

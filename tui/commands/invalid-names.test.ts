@@ -2,8 +2,6 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../proto/limits.ts';
 import { nameProblem } from '../../proto/shared/text/pattern-descriptions.ts';
-import { ChasquiError } from '../client/client.ts';
-import { describeError } from './print/describe-error.ts';
 import { password, withCommands } from './test/with-commands.ts';
 
 test('an invalid name gets its rule in words and a suggestion, and keeps its code', () =>
@@ -30,14 +28,6 @@ test('no name is suggested if it would lose letters or repeat a URL', () => {
   for (const name of ['', '..', '李 ana', 'a'.repeat(65), 'http://ana:s3cret@host']) {
     assert.match(nameProblem(limits.usernamePattern, name)!, /^A user name(?!.*Try)/, name);
   }
-});
-
-test("an older node's regular expression is explained in words", () => {
-  const message = `must match pattern "${limits.usernamePattern}"`;
-  const error = new ChasquiError('invalid_request', {
-    issues: [{ path: '/body/username', message }],
-  });
-  assert.match(describeError(error).message, 'username must have 1 to 64 characters');
 });
 
 test.run();

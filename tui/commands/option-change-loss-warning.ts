@@ -12,8 +12,8 @@ export async function lossQuestion(preview: Promise<UpdatePreview>): Promise<str
     const { warning } = await preview;
     return warning && `${warning} Change the options?`;
   } catch (error) {
-    // An older node has no preview, and a new subscription has no messages.
-    if (hasErrorCode(error, 'route_not_found') || hasErrorCode(error, 'subscription_not_found')) {
+    // A new subscription has no messages.
+    if (hasErrorCode(error, 'subscription_not_found')) {
       return undefined;
     }
     throw error;

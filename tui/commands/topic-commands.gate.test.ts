@@ -436,21 +436,6 @@ test('a retained message is published, listed and cleared, also under an MQTT na
     assert.equal(await latest('home'), []);
   }));
 
-test('retained messages and the reserved topic wait for the feature level', () =>
-  withCommands(
-    async ({ run }) => {
-      succeeded(await run('topic create home'));
-      for (const command of [
-        'topic publish home --retain 1',
-        'topic publish /a 1',
-        'topic latest home',
-      ]) {
-        assert.match((await run(`${command} --json`)).err, 'upgrade_needed', command);
-      }
-    },
-    { maxFeatureLevel: 2 },
-  ));
-
 test('a command says once on stderr that its messages went to @mqtt', () =>
   withCommands(async ({ run }) => {
     const warningCountOf = ({ err }: CommandResult) =>

@@ -12,7 +12,6 @@ import {
   type CommandFormName,
   commandForms,
   parseDuration,
-  previewDeletion,
 } from '../commands/command-form-registry.ts';
 import { describeError } from '../commands/print/describe-error.ts';
 import { omitUndefined } from '../operations/omit-undefined.ts';
@@ -434,8 +433,8 @@ async function withSubscriptions(
   signal: AbortSignal,
 ): Promise<Prepared> {
   const { use, values } = prepared;
-  const preview = await previewDeletion(client, values.topic!.trim(), { signal });
-  if (!preview?.isInUse) {
+  const preview = await client.topics.previewRemove(values.topic!.trim(), { signal });
+  if (!preview.isInUse) {
     return prepared;
   }
   const call = commandForms[use.command].prepare(values, {}, connection.target, [

@@ -1,9 +1,7 @@
 // The words for things that a user may not see. They are counted, and never called "none".
 import { commaCountText } from './number-text.ts';
 
-/**
- * The number of things that the user may not see. A node of an older release does not count them.
- */
+/** The number of things that the user may not see. A node cannot always count MQTT clients. */
 export type HiddenCount = number | 'unknown';
 
 /** Counts by noun, such as `{ subscription: 2 }`. */

@@ -54,11 +54,9 @@ export function withPatternInWords(message: string): string {
   return rule ? `must have ${charactersText(rule)}` : (otherRules.get(pattern) ?? message);
 }
 
-/** A sentence for each invalid field, after a space. An older node quotes a regular expression. */
+/** A sentence for each invalid field, after a space. */
 export const issuesText = (issues: readonly { path: string; message: string }[]): string =>
-  issues
-    .map(({ path, message }) => ` ${path.replace(/^\/body\//, '')} ${withPatternInWords(message)}.`)
-    .join('');
+  issues.map(({ path, message }) => ` ${path.replace(/^\/body\//, '')} ${message}.`).join('');
 
 /**
  * Explains why a name is invalid, and suggests a similar one. Undefined if the name is valid, or if

@@ -54,7 +54,7 @@ export class FetchPool implements ConnectionPool {
 function initOf({ method, headers, body }: PoolRequest, signal: AbortSignal): RequestInit {
   // A page cannot choose its user agent.
   const { 'user-agent': _, [pollHeader]: poll, ...others } = { ...headers };
-  // An older node allows a page no other header for the id of a poll.
+  // A node's CORS rules allow no other header for the id of a poll.
   if (poll !== undefined) {
     others['x-request-id'] ??= poll;
   }

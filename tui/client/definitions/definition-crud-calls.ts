@@ -8,7 +8,6 @@ import type { PutSubscription, Subscription } from '../../../proto/http/subscrip
 import type { Topic } from '../../../proto/http/topics.ts';
 import { limits } from '../../../proto/limits.ts';
 import { parseStartPosition } from '../../../proto/shared/text/parse-start-position.ts';
-import { ChasquiError } from '../chasqui-error.ts';
 import { ignoreErrorCode } from '../resources/create-if-not-exists.ts';
 import type { Grants } from '../resources/grants-and-tokens.ts';
 import type { Queues } from '../resources/queues.ts';
@@ -173,16 +172,7 @@ function scheduleCalls({ schedules }: DefinitionClients, call: CallOptions): Kin
     } as NewSchedule;
   };
   return {
-    list: () =>
-      listAll(schedules, call, (page) => page.schedules.map(foundSchedule)).catch(
-        (error: unknown) => {
-          // A node of an older release has no schedules.
-          if (error instanceof ChasquiError && error.code === 'route_not_found') {
-            return [];
-          }
-          throw error;
-        },
-      ),
+    list: () => listAll(schedules, call, (page) => page.schedules.map(foundSchedule)),
     create: (name, fields) =>
       schedules.create(name, toSchedule(fields), { ...call, ifNotExists: true }),
     update: (name, fields) => schedules.update(name, toSchedule(fields), call),

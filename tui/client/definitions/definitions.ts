@@ -110,12 +110,8 @@ export class Definitions {
       if (change === undefined) {
         continue;
       }
-      // A node of an older release cannot check times.
       const times = this.#api.schedules.times(everyMs ? { everyMs } : { cron, timezone }, call);
-      Object.assign(
-        change,
-        await times.catch(ignoreErrorCode('route_not_found')).catch(asConflict),
-      );
+      Object.assign(change, await times.catch(asConflict));
     }
     for (const batch of batchesOf(plan)) {
       await Promise.all(batch.map((change) => this.#addWarning(change, call)));
@@ -131,7 +127,7 @@ export class Definitions {
     }
 
     const patch = Object.fromEntries(fields.map(({ field, to }) => [field, to]));
-    // An older node has no preview. If a node refuses the change, the update itself says why.
+    // If a node refuses the change, the update itself says why.
     const preview = await this.#api[`${kind}s`]
       .previewUpdate(name, patch, options)
       .catch((error: unknown) =>

@@ -15,13 +15,12 @@ import {
 } from '../test/with-cluster.ts';
 import { withEnvironment } from '../test/with-environment.ts';
 import { KnownBroker } from './broker-identity.ts';
-import { hasVerifiedTls, parseNodeAddress } from './node-address.ts';
 
 const serve = () => ({ body: { messages: [] } });
-const recovered = 'cluster=ours&timeline=r1&level=10';
-const foreign = 'cluster=theirs&timeline=&level=10';
-const mixed = 'cluster=ours&timeline=&level=9';
-const single = 'cluster=ours&timeline=standalone&level=10';
+const recovered = 'cluster=ours&timeline=r1&level=11';
+const foreign = 'cluster=theirs&timeline=&level=11';
+const upgraded = 'cluster=ours&timeline=&level=12';
+const single = 'cluster=ours&timeline=standalone&level=11';
 
 /** The number of requests that carried a token or a body. */
 function credentialsAt({ asked, askedWho, probes }: ScriptedNode): number {
@@ -49,8 +48,8 @@ const withContexts = (body: (rig: ClusterRig, store: ContextStore) => Promise<vo
 
 test('a learned address is judged by the identity that a configured one gave', () => {
   const cases = [
-    [clusterIdentity, clusterIdentity, 'proven'],
-    [mixed, clusterIdentity, 'proven'],
+    [clusterIdentity, clusterIdentity, 'trusted'],
+    [clusterIdentity, upgraded, 'trusted'],
     [clusterIdentity, foreign, 'otherBroker'],
     [clusterIdentity, recovered, 'otherTimeline'],
     [clusterIdentity, 'cluster=', 'starting'],
@@ -58,9 +57,8 @@ test('a learned address is judged by the identity that a configured one gave', (
     [single, single, 'otherBroker'],
     ['cluster=ours', single, 'otherBroker'],
     ['cluster=ours', foreign, 'otherBroker'],
-    ['cluster=ours', clusterIdentity, 'unproven'],
-    [mixed, undefined, 'unproven'],
-    [undefined, undefined, 'unproven'],
+    ['cluster=ours', clusterIdentity, 'trusted'],
+    [undefined, undefined, 'otherBroker'],
     [undefined, clusterIdentity, 'nothingKnown'],
   ] as const;
   for (const [known, shown, verdict] of cases) {
@@ -70,10 +68,10 @@ test('a learned address is judged by the identity that a configured one gave', (
 
 test('a configured node that restarts or is upgraded stays the same broker', () => {
   const broker = new KnownBroker('cluster=ours', () => assert.unreachable());
-  for (const shown of [mixed, clusterIdentity, 'cluster=']) {
+  for (const shown of [clusterIdentity, upgraded, 'cluster=']) {
     broker.adopt(shown);
   }
-  assert.is(broker.text, clusterIdentity);
+  assert.is(broker.text, upgraded);
 });
 
 test('another broker or a trial restore at a learned address gets no credentials, even as the last node', () =>
@@ -157,44 +155,5 @@ test('a context of an older release fails over, but only to the cluster that iss
     learned!.identity = clusterIdentity;
     await (await connect({ context: 'c' })).users.me();
   }));
-
-test('an older node at a learned address gets tokens, but no password without TLS', () =>
-  withCluster(2, serve, async (rig) => {
-    const [configured, older] = rig.nodes;
-    configured!.identity = mixed;
-    older!.identity = undefined;
-    const client = await rig.connect(oneRound);
-    await untilUsed(client, older!);
-
-    const credentials = { username: 'ana', password: 'secret' };
-    const calls = [
-      () => client.sessions.logIn(credentials),
-      () => client.users.register(credentials),
-      () => client.users.importUser({ username: 'ana', passwordHash: 'secret' }),
-      () => client.users.changePassword({ newPassword: 'secret' }),
-      () => client.users.update('ana', { password: 'secret' }),
-    ];
-    for (const call of calls) {
-      await call();
-      await call();
-    }
-    await configured!.stop();
-    await client.users.me();
-    await client.users.me();
-    await waitUntil('the error names the older node', async () => {
-      const { message } = await rejection(client.sessions.logIn(credentials, { timeoutMs: 200 }));
-      return message.includes('a password only over TLS');
-    });
-
-    assert.not.match(JSON.stringify(older!.asked), 'secret');
-  }));
-
-test('TLS counts as verified only while Node.js checks certificates', async () => {
-  const address = parseNodeAddress('https://n1.invalid')!;
-  assert.ok(hasVerifiedTls(address));
-  await withEnvironment({ NODE_TLS_REJECT_UNAUTHORIZED: '0' }, async () => {
-    assert.not.ok(hasVerifiedTls(address));
-  });
-});
 
 test.run();

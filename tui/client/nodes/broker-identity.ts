@@ -7,16 +7,12 @@
 import {
   type BrokerIdentity,
   type distrustReasons,
-  identityFeatureLevel,
   parseIdentity,
   standaloneTimeline,
 } from '../../../proto/http/broker-identity-header.ts';
 
-/**
- * The result of checking a learned address. With `unproven`, nothing speaks against the address,
- * but a release before 0.7.0 took part in the check.
- */
-export type AddressTrust = 'proven' | 'unproven' | keyof typeof distrustReasons;
+/** The result of checking a learned address. */
+export type AddressTrust = 'trusted' | keyof typeof distrustReasons;
 
 /** The broker that a client's configured addresses last led to. */
 export class KnownBroker {
@@ -50,7 +46,7 @@ export class KnownBroker {
     const before = this.#identity;
     this.#text = text;
     this.#identity = identity;
-    if (before !== undefined && !isTrusted(compare(before, identity))) {
+    if (before !== undefined && compare(before, identity) !== 'trusted') {
       this.#onReplaced();
     }
   }
@@ -58,13 +54,9 @@ export class KnownBroker {
   /** Judges the identity that a learned address has shown, if it has shown one. */
   judge(text: string | undefined): AddressTrust {
     const known = this.#identity;
-    // A single node has no peers.
-    if (known?.timeline === standaloneTimeline) {
+    // Every node shows an identity, and a single node has no peers.
+    if (text === undefined || known?.timeline === standaloneTimeline) {
       return 'otherBroker';
-    }
-    if (text === undefined) {
-      const mayHaveOlderNodes = (known?.level ?? 0) < identityFeatureLevel;
-      return mayHaveOlderNodes ? 'unproven' : 'otherBroker';
     }
 
     const shown = text === this.#text ? known! : parseIdentity(text);
@@ -78,15 +70,12 @@ export class KnownBroker {
   }
 }
 
-export const isTrusted = (verdict: AddressTrust): verdict is 'proven' | 'unproven' =>
-  verdict === 'proven' || verdict === 'unproven';
-
 function compare(one: BrokerIdentity, other: BrokerIdentity): AddressTrust {
   if (one.cluster !== other.cluster) {
     return 'otherBroker';
   }
   if (one.timeline === undefined || other.timeline === undefined) {
-    return 'unproven';
+    return 'trusted';
   }
-  return one.timeline === other.timeline ? 'proven' : 'otherTimeline';
+  return one.timeline === other.timeline ? 'trusted' : 'otherTimeline';
 }

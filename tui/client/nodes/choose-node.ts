@@ -12,13 +12,9 @@ const headStartMs = 1_000;
  * The healthy addresses, one for each node. A failed node may be frozen, and trying it would cost
  * seconds. So failed addresses count only if none is healthy.
  */
-export function usableNodes(
-  nodes: readonly RemoteNode[],
-  hasPassword = false,
-): readonly RemoteNode[] {
-  const allowed = hasPassword ? nodes.filter((node) => !node.takesNoPassword) : nodes;
-  const healthy = allowed.filter((node) => !node.isDown && !node.isSpare);
-  return healthy.length > 0 ? healthy : allowed.filter((node) => node.isWorthTrying);
+export function usableNodes(nodes: readonly RemoteNode[]): readonly RemoteNode[] {
+  const healthy = nodes.filter((node) => !node.isDown && !node.isSpare);
+  return healthy.length > 0 ? healthy : nodes.filter((node) => node.isWorthTrying);
 }
 
 /**

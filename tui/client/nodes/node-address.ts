@@ -69,7 +69,3 @@ export function isWildcard({ origin }: Pick<NodeAddress, 'origin'>): boolean {
   const { hostname, port } = new URL(origin);
   return hostname === '0.0.0.0' || hostname === '[::]' || port === '0';
 }
-
-/** Whether the server at this address must prove its name with a certificate. */
-export const hasVerifiedTls = ({ origin }: NodeAddress): boolean =>
-  origin.startsWith('https:') && globalThis.process?.env?.NODE_TLS_REJECT_UNAUTHORIZED !== '0';

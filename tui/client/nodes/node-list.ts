@@ -7,7 +7,7 @@ import { KnownBroker } from './broker-identity.ts';
 import { bestNode, usableNodes } from './choose-node.ts';
 import { isSafeLearnedAddress, type NodeAddress, parseNodeAddress } from './node-address.ts';
 import { type Outage, OutageReporter } from './outage-reporter.ts';
-import { type NodeDependencies, noPasswordReason, RemoteNode } from './remote-node.ts';
+import { type NodeDependencies, RemoteNode } from './remote-node.ts';
 
 /** A cluster member as reported by a node. */
 interface ReportedNode {
@@ -157,7 +157,7 @@ export class NodeList {
    * Picks the node for a call's next try: the one named `leader` if it is healthy and untried,
    * otherwise round robin. Probes the new and the failed addresses in the background.
    */
-  next(tried: ReadonlySet<RemoteNode>, leader?: string, hasPassword?: boolean): RemoteNode {
+  next(tried: ReadonlySet<RemoteNode>, leader?: string): RemoteNode {
     if (this.#nodes.length === 1) {
       return this.#nodes[0]!;
     }
@@ -165,7 +165,7 @@ export class NodeList {
     const isWanted = (node: RemoteNode) =>
       node.name === leader && node.isFirstChoice && !tried.has(node);
     const wanted = leader === undefined ? undefined : this.#nodes.find(isWanted);
-    const chosen = wanted ?? this.#nextRoundRobin(tried, hasPassword);
+    const chosen = wanted ?? this.#nextRoundRobin(tried);
 
     for (const node of this.#nodes) {
       if (node.awaitsProbe && !node.isDown) {
@@ -177,19 +177,19 @@ export class NodeList {
     return chosen;
   }
 
-  #nextRoundRobin(tried: ReadonlySet<RemoteNode>, hasPassword: boolean | undefined): RemoteNode {
+  #nextRoundRobin(tried: ReadonlySet<RemoteNode>): RemoteNode {
     const rotated = [
       ...this.#nodes.slice(this.#roundRobinIndex),
       ...this.#nodes.slice(0, this.#roundRobinIndex),
     ];
-    const chosen = bestNode(usableNodes(rotated, hasPassword), tried);
+    const chosen = bestNode(usableNodes(rotated), tried);
     this.#roundRobinIndex = (this.#nodes.indexOf(chosen) + 1) % this.#nodes.length;
     return chosen;
   }
 
   /** Whether a call has an untried node to fail over to. */
-  hasOther(tried: ReadonlySet<RemoteNode>, hasPassword?: boolean): boolean {
-    return usableNodes(this.#nodes, hasPassword).some((node) => !tried.has(node));
+  hasOther(tried: ReadonlySet<RemoteNode>): boolean {
+    return usableNodes(this.#nodes).some((node) => !tried.has(node));
   }
 
   /** The node at this address, if the client still uses it. */
@@ -260,10 +260,10 @@ export class NodeList {
   }
 
   /** Lists each node with its last failure, for an error message. */
-  troubles(hasPassword = false): string {
-    const troubleOf = ({ health, takesNoPassword }: RemoteNode) =>
-      health.trouble ?? (hasPassword && takesNoPassword ? noPasswordReason : 'not tried');
-    const troubles = this.#nodes.map((node) => `${node.route}: ${troubleOf(node)}`).join('; ');
+  troubles(): string {
+    const troubles = this.#nodes
+      .map(({ route, health }) => `${route}: ${health.trouble ?? 'not tried'}`)
+      .join('; ');
     return troubles.includes(distrustReasons.otherTimeline)
       ? `${troubles}. To follow the new timeline, configure the address of one of its nodes`
       : troubles;

@@ -10,14 +10,11 @@ import {
 import type { NodePool } from '../transport/message-call-types.ts';
 import type { RestCall } from '../transport/rest-call-types.ts';
 import { withTimeout } from '../transport/timers.ts';
-import { isTrusted, type KnownBroker } from './broker-identity.ts';
-import { hasVerifiedTls, type NodeAddress } from './node-address.ts';
+import type { KnownBroker } from './broker-identity.ts';
+import type { NodeAddress } from './node-address.ts';
 import { NodeHealth } from './node-health.ts';
 
 const probeTimeoutMs = 2_000;
-
-export const noPasswordReason =
-  'a release before 0.7.0 cannot show its broker, so it gets a password only over TLS';
 
 /** The parts that all nodes of a client share. */
 export interface NodeDependencies {
@@ -106,22 +103,14 @@ export class RemoteNode {
     return this.isPreferred && this.isReachable && !this.isSpare && !this.health.isRefusing;
   }
 
-  /** Whether the last response named its broker. Those of older releases do not. */
+  /** Whether the last response named its broker. A proxy may remove that header. */
   get showsIdentity(): boolean {
     return this.#identity !== undefined;
   }
 
   /** Whether the address may get a token now, without a further probe. */
   get takesToken(): boolean {
-    return !this.isLearned || (this.#isChecked && isTrusted(this.#broker.judge(this.#identity)));
-  }
-
-  /** Whether a probe has found that the address may get tokens, but no password. */
-  get takesNoPassword(): boolean {
-    if (!this.isLearned || this.awaitsProbe) {
-      return false;
-    }
-    return this.#broker.judge(this.#identity) === 'unproven' && !hasVerifiedTls(this.address);
+    return !this.isLearned || (this.#isChecked && this.#broker.judge(this.#identity) === 'trusted');
   }
 
   /** Records the identity in a response. */
@@ -152,16 +141,13 @@ export class RemoteNode {
    * Resolves when the address may get this call's credentials.
    * @throws (rejects with) ExchangeError of a request that was not sent.
    */
-  async admit({ signal, hasPassword }: RestCall, timeoutMs: number): Promise<void> {
+  async admit({ signal }: RestCall, timeoutMs: number): Promise<void> {
     const hasPassed = this.takesToken || (await withTimeout(timeoutMs, this.check(), signal));
     if (hasPassed === undefined) {
       throw new ExchangeError(signal?.aborted ? 'aborted' : 'timed out', false);
     }
     if (!hasPassed) {
       throw new ExchangeError('failed', false, new Error(this.health.trouble));
-    }
-    if (hasPassword && this.takesNoPassword) {
-      throw new ExchangeError('aborted', false, new Error(noPasswordReason));
     }
   }
 
@@ -188,8 +174,8 @@ export class RemoteNode {
     });
     this.recordResponse(response);
 
-    const verdict = this.isLearned ? this.#broker.judge(this.#identity) : 'proven';
-    if (!isTrusted(verdict)) {
+    const verdict = this.isLearned ? this.#broker.judge(this.#identity) : 'trusted';
+    if (verdict !== 'trusted') {
       // A proxy responds for a node that is down.
       const isProxyError = !this.showsIdentity && response.status >= 400;
       throw new Error(isProxyError ? `status ${response.status}` : distrustReasons[verdict]);

@@ -47,7 +47,6 @@ export class Fetcher {
   readonly #messages: GroupMessages;
   readonly #options: FetcherOptions;
   readonly #retries: RetryBudget;
-  #canStoreResults = false;
   #completedPolls = 0;
 
   constructor(group: string, messages: GroupMessages, options: FetcherOptions) {
@@ -72,9 +71,8 @@ export class Fetcher {
   ): Promise<Delivery[] | undefined> {
     const { leaseMs, consumer, waitMs = limits.waitMsDefault } = this.#options;
     try {
-      if (this.#options.results && !this.#canStoreResults) {
-        await this.#messages.requireResults(this.#group, { signal });
-        this.#canStoreResults = true;
+      if (this.#options.results) {
+        this.#messages.requireResults();
       }
 
       const isFirstPoll = this.#completedPolls < firstPolls.count;

@@ -24,10 +24,6 @@ function recorded(respond: (request: SettleRequest) => unknown = () => extended)
       const result = (await respond(request)) as typeof extended;
       return { results: request.extend!.map(() => result), repeated: false };
     },
-    async stateOf() {
-      otherCalls.push('status');
-      return 'dropped';
-    },
   });
 
   const settle = async ({ kind }: { kind: string }) => {
@@ -90,35 +86,33 @@ test("a heartbeat does not shorten the handler's own extension", () =>
     assert.equal(requests, [[{ lease: 'a', leaseMs: 3_599_000 }]]);
   }));
 
-for (const code of ['invalid_request', 'too_many_requests'] as const) {
-  test(`a progress that gets ${code} is sent once, and the lease is still extended`, () =>
-    withClock(async (pass) => {
-      const { requests, run } = recorded(({ extend }) =>
-        extend![0]!.progress ? Promise.reject(new ChasquiError(code)) : extended,
-      );
-      const message = run('a');
-      for (const progress of [1, 2]) {
-        message.progress(progress);
-        await pass(300);
-      }
-      assert.equal(
-        requests.flat().map(({ progress }) => progress),
-        [1, undefined, undefined],
-      );
-    }));
-}
+test('a progress that the node has no memory for is sent once, and the lease is still extended', () =>
+  withClock(async (pass) => {
+    const { requests, run } = recorded(({ extend }) =>
+      extend![0]!.progress ? Promise.reject(new ChasquiError('too_many_requests')) : extended,
+    );
+    const message = run('a');
+    for (const progress of [1, 2]) {
+      message.progress(progress);
+      await pass(300);
+    }
+    assert.equal(
+      requests.flat().map(({ progress }) => progress),
+      [1, undefined, undefined],
+    );
+  }));
 
-for (const [cancelled, kind, calls] of [
-  [true, 'cancelled', []],
-  [false, 'lease_lost', []],
-  [undefined, 'cancelled', ['status']],
+for (const [cancelled, kind] of [
+  [true, 'cancelled'],
+  [false, 'lease_lost'],
+  [undefined, 'lease_lost'],
 ] as const) {
-  test(`a refusal with cancelled: ${cancelled} gives ${kind}, after ${calls.length} more calls`, () =>
+  test(`a refusal with cancelled: ${cancelled} gives ${kind}`, () =>
     withClock(async (pass) => {
-      const { otherCalls, run } = recorded(() => ({ ...stale, cancelled }));
+      const { run } = recorded(() => ({ ...stale, cancelled }));
       const { signal } = run('a');
       await pass(3_000);
-      assert.equal([signal.reason.kind, otherCalls], [kind, calls]);
+      assert.is(signal.reason.kind, kind);
     }));
 }
 
@@ -145,7 +139,7 @@ test('a lease that a delayed heartbeat has revived is released again', () =>
 test('with a node that refuses checks, the signal of a message aborts at the end of its lease', () =>
   withClock(async (pass) => {
     const { requests, receive } = recorded(() =>
-      Promise.reject(new ChasquiError('invalid_request')),
+      Promise.reject(new ChasquiError('too_many_requests')),
     );
     const { signal } = receive('a');
     await pass(4_900);

@@ -37,9 +37,7 @@ const blockedMs = 100;
 const lastChanceMs = 1_000;
 /** The longest timeout of a request with an optional part. */
 const optionalTimeoutMs = 2_000;
-/** The timeout for asking an older node whether a message was deleted. */
-const lookUpMs = 1_000;
-/** The backoff after a node has refused an optional part, because it is old or lacks memory. */
+/** The backoff after a node has refused an optional part, because it lacks memory. */
 const refusedBackoffMs = 60_000;
 
 /**
@@ -49,7 +47,7 @@ const refusedBackoffMs = 60_000;
  */
 export class LeaseHeartbeat {
   readonly #group: string;
-  readonly #messages: Pick<GroupMessages, 'settle' | 'stateOf'>;
+  readonly #messages: Pick<GroupMessages, 'settle'>;
   /** The held leases by the id of their message, and the other leases by their message. */
   readonly #leases = new HighChurnMap<string | ReceivedMessage, Tracked>();
   /** The end of the backoff for each optional part of a request. A check has only the lease. */
@@ -58,7 +56,7 @@ export class LeaseHeartbeat {
   #aborter = new AbortController();
   #hasWarned = false;
 
-  constructor(group: string, messages: Pick<GroupMessages, 'settle' | 'stateOf'>) {
+  constructor(group: string, messages: Pick<GroupMessages, 'settle'>) {
     this.#group = group;
     this.#messages = messages;
   }
@@ -271,12 +269,12 @@ export class LeaseHeartbeat {
       await this.#send(expired, true);
     } catch (error) {
       for (const lease of leases) {
-        this.#failed(lease, error, late);
+        this.#failed(lease, error);
       }
 
       // An optional part must not cost a lease, so the request is repeated without it.
       if (optional !== undefined) {
-        const isRefused = isFromOlderNode(error) || hasCode(error, 'too_many_requests');
+        const isRefused = hasCode(error, 'too_many_requests');
         const delayMs = isRefused ? refusedBackoffMs : limits.progressEveryMs;
         this.#pausedUntil[optional] = performance.now() + delayMs;
         const held = leases.filter(({ leaseMs }) => leaseMs !== undefined);
@@ -312,7 +310,7 @@ export class LeaseHeartbeat {
       return false;
     }
     if (result.error.code !== 'stale_lease') {
-      this.#failed(lease, errorOfItem(result.error), late);
+      this.#failed(lease, errorOfItem(result.error));
       return false;
     }
 
@@ -324,43 +322,27 @@ export class LeaseHeartbeat {
 
     const mayResume = !late && !result.cancelled && lease.leaseMs !== undefined;
     if (!mayResume) {
-      void this.#lose(lease, this.#reasonOf(lease, result));
+      void this.#lose(lease, result.cancelled ? cancellationError() : lostLeaseError());
     }
     return mayResume;
   }
 
   /** Handles a failure that is no `stale_lease`. Usually the next heartbeat just tries again. */
-  #failed(lease: Tracked, error: unknown, late: boolean): void {
+  #failed(lease: Tracked, error: unknown): void {
     lease.failure = error;
     if (hasCode(error, 'queue_not_found', 'subscription_not_found')) {
       void this.#lose(lease, cancellationError());
-    } else if (late && isFromOlderNode(error)) {
-      void this.#lose(lease, this.#reasonOf(lease, {}));
     }
-  }
-
-  /** The reason for a refused lease. Nodes before 0.7.0 give none, but show the message's state. */
-  async #reasonOf(lease: Tracked, { cancelled }: Partial<SettleRefused>): Promise<Interruption> {
-    if (cancelled === undefined && this.#isOpen(lease)) {
-      const state = this.#messages.stateOf(this.#group, lease.message.id, { timeoutMs: lookUpMs });
-      cancelled = (await state.catch(() => undefined)) === 'dropped';
-    }
-    return cancelled ? cancellationError() : lostLeaseError();
   }
 
   /** Ends a lease, and aborts its job unless the job has ended its own message. */
-  async #lose(
-    lease: Tracked,
-    pendingReason: Interruption | Promise<Interruption>,
-    isOwnAck = false,
-  ): Promise<void> {
+  async #lose(lease: Tracked, reason: Interruption, isOwnAck = false): Promise<void> {
     if (!this.#isOpen(lease)) {
       return;
     }
     this.#remove(keyOf(lease));
 
     const { message } = lease;
-    const reason = await pendingReason;
     ReceivedMessage.lose(message, reason);
     if (isOwnAck || (await isSelfSettled(message, reason))) {
       return;
@@ -403,7 +385,6 @@ function optionalPartOf(extend: readonly Extension[]): 'checks' | 'progress' | u
 
 const hasCode = (error: unknown, ...codes: ChasquiError['code'][]) =>
   error instanceof ChasquiError && codes.includes(error.code);
-const isFromOlderNode = (error: unknown) => hasCode(error, 'invalid_request', 'upgrade_needed');
 
 const noResponse = () =>
   new ChasquiError('timed_out', { detail: 'No node responded before the lease expired.' });

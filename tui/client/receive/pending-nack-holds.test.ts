@@ -2,9 +2,8 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { gate } from '../test/gate.ts';
-import { problem, type Script } from '../test/scripted-node.ts';
+import type { Script } from '../test/scripted-node.ts';
 import { ScriptedQueue } from '../test/scripted-queue.ts';
-import { warningsOf } from '../test/warnings-of.ts';
 import { withClient } from '../test/with-client.ts';
 import { withClock } from '../test/with-clock.ts';
 import type { ReceivedMessage } from './received-message.ts';
@@ -82,30 +81,5 @@ for (const [hold, released] of [
     });
   });
 }
-
-test('an older node gets a plain temporary nack, and the developer is warned once', async () => {
-  const queue = new ScriptedQueue('old');
-  queue.push(1, 2);
-  const issues = [{ path: '/body/nack/0/hold', message: 'is not a known field' }];
-  const script: Script = (call) =>
-    call.body?.nack?.[0].hold ? problem('invalid_request', { issues }) : queue.script(call);
-
-  const warnings = await warningsOf(() =>
-    withClient(script, async ({ client }) => {
-      for (const job of await client.queue('old').receiveBatch({ max: 2 })) {
-        await job.nack(holding);
-      }
-    }),
-  );
-
-  assert.equal(queue.settled[1], {
-    kind: 'nack',
-    lease: 'lease-2',
-    delayMs: 5_000,
-    temporary: true,
-  });
-  assert.is(warnings.length, 1);
-  assert.match(warnings[0]!, 'too old');
-});
 
 test.run();

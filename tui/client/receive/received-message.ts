@@ -5,7 +5,6 @@ import { type AckOptions, encodeResult } from '../resources/job-result-encoding.
 import { invalidFieldError } from '../send/encode-json.ts';
 import { roundUpDelay } from '../send/round-up-delay.ts';
 import { knownOptions, type MethodUsage } from '../unknown-option-checks.ts';
-import { makeAssignable } from './assignable-getters.ts';
 import { truncateReason } from './failure-text.ts';
 import { PublishedMessage } from './published-message.ts';
 import type { Settlement } from './settlement-types.ts';
@@ -63,17 +62,6 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
   #ending: Promise<Settled> | undefined;
   #outcome: Settled | undefined;
   #failure: string | undefined;
-
-  static {
-    makeAssignable(ReceivedMessage.prototype, [
-      'signal',
-      'takenBack',
-      'lastAttempt',
-      'alone',
-      'retryPauseMs',
-      'outcome',
-    ]);
-  }
 
   constructor(
     group: string,
@@ -138,11 +126,6 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
   /** The reason of the message's `signal`, if the program has read that and it has aborted. */
   static abortReasonOf(message: ReceivedMessage): LeaseLoss | undefined {
     return message.#aborter?.signal.reason;
-  }
-
-  /** The message's `retryPauseMs`, even if the program has assigned that property. */
-  static retryPauseOf(message: ReceivedMessage): number | undefined {
-    return message.#delivery.retryPauseMs;
   }
 
   /** Records the end of a message's lease. */

@@ -192,10 +192,6 @@ export class Settler {
         this.#decide(pending, results[at]);
       }
     } catch (error) {
-      if (this.#withoutTemporary(batch, error)) {
-        return;
-      }
-
       if (batch.length > 1 && error instanceof ChasquiError && refusalsOfOne.includes(error.code)) {
         // Halving finds the settlement at fault, and lets the others through.
         const half = batch.length >> 1;
@@ -217,28 +213,8 @@ export class Settler {
         return;
       }
     }
-    // A node that takes no late acks refuses the whole request.
+    // If a late ack fails, the caller learns why its lease had ended.
     this.#refuse(pending, pending.stale ?? error);
-  }
-
-  /**
-   * Turns a batch of `temporary` nacks into releases if an older node refused that field. Neither
-   * counts a delivery attempt. Returns whether the batch is retried.
-   */
-  #withoutTemporary(batch: readonly Pending[], error: unknown): boolean {
-    const areTemporary = batch.every(
-      ({ settlement }) => settlement.kind === 'nack' && settlement.temporary,
-    );
-
-    if (!(error instanceof ChasquiError) || error.code !== 'invalid_request' || !areTemporary) {
-      return false;
-    }
-
-    for (const pending of batch) {
-      pending.settlement = { kind: 'release', lease: pending.settlement.lease };
-    }
-    this.#batcher.putBack(batch);
-    return true;
   }
 
   #decide(pending: Pending, result: Settled | SettleRefused | undefined): void {

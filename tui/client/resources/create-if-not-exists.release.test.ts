@@ -300,19 +300,4 @@ test('a stored schedule with an ambiguous timing can be applied and resumed, wit
     );
   }));
 
-test('below feature level 5, overlap and the new periods of rates are refused, and the old ones work', () =>
-  withNode({ maxFeatureLevel: 4 }, async ({ address, token }) => {
-    await using client = await connect({ nodes: address, token });
-    await client.queues.create({ name: 'jobs', rate: '5/h' });
-    await client.schedules.create('tick', { ...tick, overlap: 'allow' });
-    const rates = ['5/d', '5/1h'].map((rate) => client.queues.update('jobs', { rate }));
-    const errors = await Promise.all(
-      [...rates, client.schedules.update('tick', { overlap: 'skip' })].map(rejection),
-    );
-    assert.equal(
-      errors.map(({ code }) => code),
-      Array(3).fill('upgrade_needed'),
-    );
-  }));
-
 test.run();

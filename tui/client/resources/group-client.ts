@@ -42,7 +42,7 @@ import {
 } from '../worker/work-options.ts';
 import { type BatchHandler, type Handler, Worker, type WorkerOptions } from '../worker/worker.ts';
 import { startWorker, type WorkerHandle } from '../worker/worker-handle.ts';
-import { Groups, type WhyOptions } from './groups.ts';
+import type { Groups, WhyOptions } from './groups.ts';
 import type {
   CountOptions,
   DeleteMatchesOptions,
@@ -293,7 +293,6 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
 
   /**
    * Lists the times when the queue or subscription was late or failed, newest first.
-   * @throws ChasquiError `upgrade_needed`.
    */
   incidents(options?: CallOptions): Promise<Incident[]> {
     return this.#groups.incidents(this.name, options);
@@ -406,7 +405,7 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
    * those that become ready during `forMs`. With `whenIdle`, the matches get all the time that the
    * others leave. It replaces an earlier rule. `retry({ postponed: true })` undoes it.
    * @throws ChasquiError `invalid_search`, also for `error:` and `consumer:`;
-   * `forbidden`, `upgrade_needed`.
+   * `forbidden`.
    */
   postpone(search: string, options?: PostponeOptions): Promise<Postponement> {
     return this.#groups.messages.matches.postpone(this.name, search, options);
@@ -423,7 +422,7 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
   /**
    * Counts the messages in one state that match a search, and records their ids for
    * `deleteMatches`.
-   * @throws ChasquiError `invalid_search`, also for an empty one; `upgrade_needed`.
+   * @throws ChasquiError `invalid_search`, also for an empty one.
    */
   countMatches(search: string, options?: CountOptions): Promise<Matches> {
     return this.#groups.messages.matches.count(this.name, search, options);
@@ -450,7 +449,7 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
     const retries = new RetryBudget({ ...this.#receiving, signal, retryForMs });
     while (!signal.aborted) {
       try {
-        return await Groups.definition(this.#groups, this.name, { signal });
+        return await this.#groups.definition(this.name, { signal });
       } catch (error) {
         if (signal.aborted) {
           break;
@@ -475,7 +474,7 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
     const { backoff, timeoutMs, wasServed } = this.#receiving;
     const check = this.#check;
     const admit = check && ((received: ReceivedMessage[]) => check.keepFitting(received, options));
-    const guard = new RecreatedGroupGuard(group, () => Groups.definition(this.#groups, this.name));
+    const guard = new RecreatedGroupGuard(group, () => this.#groups.definition(this.name));
     return new Prefetcher(this.name, messages, settler, {
       ...options,
       signal,

@@ -14,7 +14,6 @@ import type { UpdatePreview } from '../../../proto/http/update-preview.ts';
 import { deletingOptionsIn } from '../../../proto/options.ts';
 import type { Reason } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import type { Incident } from '../../../proto/shared/diagnosis/incidents/incident-types.ts';
-import { ChasquiError } from '../chasqui-error.ts';
 import { encodeJson } from '../send/encode-json.ts';
 import { type AuthorizedCalls, RestCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions } from '../transport/transport.ts';
@@ -24,7 +23,7 @@ import {
   type MethodUsage,
   refuseUnknownOptions,
 } from '../unknown-option-checks.ts';
-import { explainMissingIncidents, fetchDefinition } from './older-node-errors.ts';
+import { fetchDefinition } from './fetch-definition.ts';
 import { previewUpdate } from './preview-update.ts';
 import { GroupMessages } from './receive-settle-browse-calls.ts';
 
@@ -77,18 +76,12 @@ export class Groups<View> extends RestCalls {
   }
 
   /**
-   * Fetches the owner and the options. Unlike `info`, it works while partitions are down, if the
-   * node has release 0.8.0 or later. It is static, because an older program may keep its own value
-   * under any name on `client.queues`.
+   * Fetches the owner and the options. Unlike `info`, it works while partitions are down.
    * @internal
    */
-  static definition<View>(
-    groups: Groups<View>,
-    name: string,
-    options: CallOptions = {},
-  ): Promise<DefinedGroup | View> {
-    const routes = { paths: groups.paths, resultField: 'options' };
-    return fetchDefinition(groups.calls, routes, name, options);
+  definition(name: string, options: CallOptions = {}): Promise<DefinedGroup> {
+    const routes = { paths: this.paths, resultField: 'options' };
+    return fetchDefinition(this.calls, routes, name, options);
   }
 
   /** Says why a queue or subscription is stuck: at least one finding, worst first. */
@@ -105,26 +98,17 @@ export class Groups<View> extends RestCalls {
     }
 
     const query = { compare, ...(recorded && { recorded }) };
-    return await this.calls
-      .ask<Reason[]>({ ...call, query, isSlowRead: true })
-      .catch((error: unknown) => {
-        // A node of an older release refuses `recorded`, or both parameters.
-        if (error instanceof ChasquiError && error.code === 'invalid_request') {
-          return this.why(name, { ...options, compare: Boolean(recorded) });
-        }
-        throw error;
-      });
+    return await this.calls.ask({ ...call, query, isSlowRead: true });
   }
 
-  /**
-   * Lists the times when a queue or subscription was late or failed, newest first.
-   * @throws ChasquiError `upgrade_needed`.
-   */
+  /** Lists the times when a queue or subscription was late or failed, newest first. */
   async incidents(name: string, options: CallOptions = {}): Promise<Incident[]> {
-    const path = this.paths.incidents(name);
-    const { incidents } = await this.calls
-      .ask<{ incidents: Incident[] }>({ ...options, method: 'GET', path, repeatable: true })
-      .catch(explainMissingIncidents);
+    const { incidents } = await this.calls.ask<{ incidents: Incident[] }>({
+      ...options,
+      method: 'GET',
+      path: this.paths.incidents(name),
+      repeatable: true,
+    });
     return incidents;
   }
 

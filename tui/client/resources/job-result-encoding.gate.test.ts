@@ -188,28 +188,6 @@ test("a wait outlives a proxy's timeout", () =>
     }),
   ));
 
-test('below feature level 4, results and waits fail with upgrade_needed', () =>
-  withJobs(
-    async ({ client, jobs }) => {
-      const { id } = await jobs.send({ payload: 1 });
-      const [message] = await jobs.receiveBatch();
-      assert.is((await errorOf(message!.ack({ result: 1 }))).code, 'upgrade_needed');
-      assert.is((await errorOf(client.messages.ended(id))).code, 'upgrade_needed');
-    },
-    { maxFeatureLevel: 3 },
-  ));
-
-test('below feature level 4, a worker with results stops before it takes a message', () =>
-  withJobs(
-    async ({ jobs }) => {
-      await jobs.send({ payload: 1 });
-      const error = await errorOf(jobs.work(() => assert.unreachable(), { results: true }));
-      assert.is(error.code, 'upgrade_needed');
-      assert.is((await jobs.receiveBatch())[0]!.attempt, 1);
-    },
-    { maxFeatureLevel: 3 },
-  ));
-
 test('a nearly full disk takes plain acks but no results, and a worker waits for space without repeating its work', () =>
   withTemporaryDirectory(async (data) => {
     const storage = new FaultyStorage();

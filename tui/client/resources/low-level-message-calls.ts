@@ -9,9 +9,7 @@ import type {
 } from '../../../proto/http/messages.ts';
 import { messagePaths, queuePaths } from '../../../proto/http/paths.ts';
 import type { MessageEnd } from '../../../proto/http/wait-for-result-schemas.ts';
-import { fromMessageUuid } from '../../../proto/log/message-uuid.ts';
 import { randomId } from '../../../proto/shared/bytes.ts';
-import { ChasquiError } from '../chasqui-error.ts';
 import { encodeJson, isErrorOrRegExp } from '../send/encode-json.ts';
 import { ResultWaiter, type WaitOptions } from '../send/result-waiter.ts';
 import { type SendResponse, sendResponseOf, withoutOwnRetry } from '../send/send-body.ts';
@@ -96,8 +94,7 @@ export class Messages extends GroupMessages {
 
   /**
    * Replaces a waiting message or a dead letter of a queue with a corrected one, in one step.
-   * @throws ChasquiError `message_gone` if the original is leased or has ended, `queue_full`,
-   * `upgrade_needed`.
+   * @throws ChasquiError `message_gone` if the original is leased or has ended, `queue_full`.
    */
   async correct(
     queue: string,
@@ -143,22 +140,12 @@ export class Messages extends GroupMessages {
    */
   status(id: string, options: CallOptions & MessageStatusQuery = {}): Promise<MessageStatus> {
     const { history, payloadText, ...rest } = knownOptions(options, statusUsage);
-    const query = { history, payloadText };
-    const ask = (name: string): Promise<MessageStatus> =>
-      this.#calls.ask({
-        ...rest,
-        method: 'GET',
-        path: messagePaths.one(name),
-        query,
-        repeatable: true,
-      });
-    return ask(id).catch((error) => {
-      // A node before 0.3.0 takes only the plain id.
-      const plain = fromMessageUuid(id);
-      if (plain !== id && error instanceof ChasquiError && error.code === 'invalid_message_id') {
-        return ask(plain);
-      }
-      throw error;
+    return this.#calls.ask({
+      ...rest,
+      method: 'GET',
+      path: messagePaths.one(id),
+      query: { history, payloadText },
+      repeatable: true,
     });
   }
 

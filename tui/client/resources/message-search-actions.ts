@@ -12,16 +12,13 @@ import { ChasquiError } from '../chasqui-error.ts';
 import { printRejection } from '../safe-callbacks.ts';
 import { encodeJson } from '../send/encode-json.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
-import type { CallOptions, RestCall } from '../transport/rest-call-types.ts';
+import type { CallOptions } from '../transport/rest-call-types.ts';
 import { sleep } from '../transport/timers.ts';
 import { callOptions, knownOptions, type MethodUsage } from '../unknown-option-checks.ts';
-import { explainOlderNode } from './older-node-errors.ts';
 
-/** The ids of some matches, and the number of messages that were examined to find them. */
-export interface IdPage {
-  readonly ids: readonly string[];
-  readonly looked: number;
-  readonly cursor?: string | undefined;
+interface IdSelection {
+  readonly state: Matches['state'];
+  readonly search: string | undefined;
 }
 
 export type PageRequest = Pick<MatchesQuery, 'limit' | 'cursor'>;
@@ -30,10 +27,10 @@ export type PageRequest = Pick<MatchesQuery, 'limit' | 'cursor'>;
  * Yields the pages of a search, until it has examined `scannedMax` messages. With the number of
  * messages at the start as that limit, it ends although others arrive.
  */
-export async function* matchPages<Page extends IdPage>(
-  read: (request: PageRequest) => Promise<Page>,
+export async function* matchPages(
+  read: (request: PageRequest) => Promise<MatchesPage>,
   scannedMax = Number.POSITIVE_INFINITY,
-): AsyncGenerator<Page, void, undefined> {
+): AsyncGenerator<MatchesPage, void, undefined> {
   let cursor: string | undefined;
   for (let left = scannedMax; left > 0;) {
     const page = await read({
@@ -134,17 +131,20 @@ export class GroupMatches {
 
   /** Returns one page of the ids of matches. */
   page(group: string, query: MatchesQuery, options: CallOptions = {}): Promise<MatchesPage> {
-    return this.#ask(
-      {
-        ...options,
-        method: 'GET',
-        path: this.#paths.matches(group),
-        query,
-        repeatable: true,
-        isSlowRead: true,
-      },
-      query.state,
-    );
+    return this.#calls.ask({
+      ...options,
+      method: 'GET',
+      path: this.#paths.matches(group),
+      query,
+      repeatable: true,
+      isSlowRead: true,
+    });
+  }
+
+  /** Returns a function that reads one page of the ids of matches. @internal */
+  idReader(group: string, { state, search }: IdSelection, options: CallOptions) {
+    return (request: PageRequest): Promise<MatchesPage> =>
+      this.page(group, { ...request, state, ...(search && { search }) }, options);
   }
 
   /** Counts the messages that match a search. See `GroupClient.countMatches`. */
@@ -154,9 +154,7 @@ export class GroupMatches {
     const pages: MatchesPage[] = [];
     let count = 0;
     let looked = 0;
-    for await (const page of matchPages((request) =>
-      this.page(group, { ...request, state, search }, options),
-    )) {
+    for await (const page of matchPages(this.idReader(group, { state, search }, options))) {
       if (page.ids.length > 0) {
         pages.push(page);
       }
@@ -196,7 +194,7 @@ export class GroupMatches {
     for (const { ids } of pages) {
       signal?.throwIfAborted();
       const body = encodeJson({ search, state, ids, newestAt });
-      deleted += (await this.#ask<{ deleted: number }>({ ...call, body }, state)).deleted;
+      deleted += (await this.#calls.ask<{ deleted: number }>({ ...call, body })).deleted;
       tried += ids.length;
       printRejection('onProgress', onProgress?.({ deleted, tried }));
     }
@@ -214,17 +212,9 @@ export class GroupMatches {
       postponeUsage,
     );
     mustSearch(search);
-    // An older node refuses the fields that it does not know, also if they ask for nothing.
-    const body = encodeJson({
-      search,
-      or: or?.length === 0 ? undefined : or,
-      whenIdle: whenIdle === false ? undefined : whenIdle,
-      maxLeased,
-      rate,
-      forMs,
-    } as PostponeRequest);
+    const body = encodeJson({ search, or, whenIdle, maxLeased, rate, forMs } as PostponeRequest);
     const path = this.#paths.postpone(group);
-    let state = await this.#ask<Postponement>({
+    let state = await this.#calls.ask<Postponement>({
       ...options,
       method: 'POST',
       path,
@@ -241,7 +231,7 @@ export class GroupMatches {
 
   /** Returns the number of postponed messages, and the rule of `postpone`. */
   postponement(group: string, options: CallOptions = {}): Promise<Postponement> {
-    return this.#ask({
+    return this.#calls.ask({
       ...options,
       method: 'GET',
       path: this.#paths.postponement(group),
@@ -266,22 +256,12 @@ export class GroupMatches {
     let retried = 0;
     for (let more = true; more;) {
       signal?.throwIfAborted();
-      const response = await this.#ask<RetryPostponedResult>(call);
+      const response = await this.#calls.ask<RetryPostponedResult>(call);
       retried += response.retried;
       more = response.more;
       printRejection('onRetried', onRetried?.(retried));
     }
     return { retried };
-  }
-
-  /** Makes a call. A node of an older release lacks these routes, or the `state`. */
-  #ask<Body>(call: RestCall, state?: string): Promise<Body> {
-    return this.#calls.ask<Body>(call).catch((cause: unknown) => {
-      if (cause instanceof ChasquiError && cause.code === 'route_not_found') {
-        throw new ChasquiError('upgrade_needed', { cause });
-      }
-      return explainOlderNode(cause, state);
-    });
   }
 }
 

@@ -141,7 +141,7 @@ export class QueueClient<Input = unknown, Output = Input> extends GroupClient<Qu
   /**
    * Drops every unfinished job whose dedup id starts with `prefix`, and counts them. It waits for
    * this client's earlier sends to the queue, and the later ones wait for it.
-   * @throws ChasquiError `invalid_request` for an empty prefix, `upgrade_needed`, or an error of
+   * @throws ChasquiError `invalid_request` for an empty prefix, or an error of
    * `cancel`.
    */
   cancelPrefix(prefix: string, options: CancelPrefixOptions = {}): Promise<CancelPrefixResult> {

@@ -23,7 +23,6 @@ import {
 } from './create-if-not-exists.ts';
 import { Groups } from './groups.ts';
 import { decodeEndedMessage } from './job-result-encoding.ts';
-import { explainMissingRoute } from './older-node-errors.ts';
 
 /** The state of a job that was found by its dedup id. */
 export interface Job<Result = unknown> extends Omit<JobJson, 'result' | 'resultBase64'> {
@@ -38,9 +37,6 @@ export interface CancelPrefixOptions extends CallOptions {
   /** The field `below` of `countPrefix`. Jobs that were sent after that count stay. */
   readonly below?: number | undefined;
 }
-
-const noPrefixes = explainMissingRoute('This node cannot cancel by a prefix.');
-const explainMissingCopy = explainMissingRoute('This node cannot copy messages.');
 
 function mustBePrefix(prefix: unknown): void {
   if (typeof prefix !== 'string' || prefix === '') {
@@ -101,9 +97,13 @@ export class Queues extends Groups<Queue> {
     mustBePrefix(prefix);
 
     const path = `${queuePaths.countPrefix(queue)}?${new URLSearchParams({ prefix })}`;
-    return this.calls
-      .ask<PrefixCount>({ ...options, method: 'GET', path, repeatable: true, isSlowRead: true })
-      .catch(noPrefixes);
+    return this.calls.ask<PrefixCount>({
+      ...options,
+      method: 'GET',
+      path,
+      repeatable: true,
+      isSlowRead: true,
+    });
   }
 
   /** Drops jobs as `QueueClient.cancelPrefix` does, but keeps no order with the client's sends. */
@@ -118,9 +118,13 @@ export class Queues extends Groups<Queue> {
     const { below, ...options } = given;
     const path = queuePaths.cancelPrefix(queue);
     const body = encodeJson({ prefix, below });
-    const call = this.calls
-      .ask<CancelPrefixResult>({ ...options, method: 'POST', path, body, repeatable: false })
-      .catch(noPrefixes);
+    const call = this.calls.ask<CancelPrefixResult>({
+      ...options,
+      method: 'POST',
+      path,
+      body,
+      repeatable: false,
+    });
     recordCancelPrefix(queue, prefix, call);
     return call;
   }
@@ -128,7 +132,7 @@ export class Queues extends Groups<Queue> {
   /**
    * Copies unfinished messages to another queue, as `chasqui queue move` does between their receive
    * and their ack. Returns a receipt or an error for each id. Repeating it stores nothing twice.
-   * @throws ChasquiError `upgrade_needed`, `queue_not_found`, `forbidden`.
+   * @throws ChasquiError `queue_not_found`, `forbidden`.
    */
   async copyMessages(
     queue: string,
@@ -137,16 +141,13 @@ export class Queues extends Groups<Queue> {
   ): Promise<CopyResults['results']> {
     const path = queuePaths.copy(queue);
     const body = encodeJson(request);
-    const { results } = await this.calls
-      .ask<CopyResults>({
-        ...options,
-        method: 'POST',
-        path,
-        body,
-        repeatable: true,
-        hasFallback: true,
-      })
-      .catch(explainMissingCopy);
+    const { results } = await this.calls.ask<CopyResults>({
+      ...options,
+      method: 'POST',
+      path,
+      body,
+      repeatable: true,
+    });
     return results;
   }
 

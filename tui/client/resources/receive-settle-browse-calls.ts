@@ -22,7 +22,7 @@ import {
   queuePaths,
 } from '../../../proto/http/paths.ts';
 import { limits } from '../../../proto/limits.ts';
-import { ChasquiError, missingNameError } from '../chasqui-error.ts';
+import { missingNameError } from '../chasqui-error.ts';
 import { processName } from '../receive/process-name.ts';
 import { printRejection } from '../safe-callbacks.ts';
 import { encodeJson, invalidFieldError } from '../send/encode-json.ts';
@@ -36,15 +36,8 @@ import {
   refuseUnknownOptions,
 } from '../unknown-option-checks.ts';
 import { recordAcks } from '../worker/self-settled-jobs.ts';
-import {
-  GroupMatches,
-  type IdPage,
-  type Matches,
-  matchPages,
-  type PageRequest,
-} from './message-search-actions.ts';
-import { settleWithHolds } from './nack-hold-fallback.ts';
-import { explainOlderNode } from './older-node-errors.ts';
+import { GroupMatches, matchPages } from './message-search-actions.ts';
+import { warnOfRefusedHolds } from './nack-hold-warnings.ts';
 
 export interface SearchOptions extends CallOptions {
   /** State of the messages to search. Default: ready. */
@@ -64,11 +57,6 @@ export interface RetryOptions extends RetryRequest, CallOptions {
   readonly postponed?: boolean | undefined;
   /** Called after each batch of a long run with the number of messages so far. */
   readonly onRetried?: ((count: number) => void) | undefined;
-}
-
-interface IdSelection {
-  readonly state: Matches['state'];
-  readonly search: string | undefined;
 }
 
 /**
@@ -176,7 +164,7 @@ export class GroupMessages {
     request: ReceiveRequest,
     options: InternalCallOptions,
   ) {
-    const process = from.#calls.takesProcess ? processName() : undefined;
+    const process = processName();
     return from.#receive('receive', group, process ? { process, ...request } : request, options);
   }
 
@@ -220,45 +208,27 @@ export class GroupMessages {
     options: SettleOptions,
   ): Promise<{ results: (Settled | SettleRefused)[]; repeated: boolean }> {
     const known = knownOptions(options, settleUsage);
-    const send = (body: SettleRequest) => this.#settle(group, body, known);
-    const hasHold = Array.isArray(request?.nack) && request.nack.some((nack) => nack?.hold);
-    return await (hasHold ? settleWithHolds(group, request, send) : send(request));
-  }
-
-  async #settle(group: string, request: SettleRequest, options: SettleOptions) {
-    const response = await this.#carry('settle', group, request, options);
-    return { results: (response.body as SettleResults).results, repeated: response.repeated };
+    const { body, repeated } = await this.#carry('settle', group, request, known);
+    const { results } = body as SettleResults;
+    if (request.nack !== undefined) {
+      warnOfRefusedHolds(group, results);
+    }
+    return { results, repeated };
   }
 
   /**
-   * Checks that this queue can store results, by acking a lease that does not exist.
-   * @throws ChasquiError `upgrade_needed`, or `invalid_request` for a subscription.
+   * Checks that these messages can have results.
+   * @throws ChasquiError `invalid_request` for a subscription.
    * @internal
    */
-  async requireResults(group: string, options: InternalCallOptions): Promise<void> {
+  requireResults(): void {
     if (this.#paths !== queuePaths) {
       throw invalidFieldError('/results', 'is for queues only');
     }
-    await this.settle(group, { ackWithResult: [{ lease: 'none', result: 0 }] }, options).catch(
-      (cause: unknown) => {
-        // A node of an older release does not know the field.
-        const isOld = cause instanceof ChasquiError && cause.code === 'invalid_request';
-        throw isOld ? new ChasquiError('upgrade_needed', { cause }) : cause;
-      },
-    );
   }
 
   /** Whether the message was acked in this queue or subscription. @internal */
   async isAcked(group: string, id: string, options: InternalCallOptions = {}): Promise<boolean> {
-    return (await this.stateOf(group, id, options)) === 'acked';
-  }
-
-  /** The state of a message in this queue or subscription. @internal */
-  async stateOf(
-    group: string,
-    id: string,
-    options: InternalCallOptions,
-  ): Promise<string | undefined> {
     const call = {
       ...options,
       method: 'GET',
@@ -269,7 +239,7 @@ export class GroupMessages {
       ...call,
       isOfWorker: this.#isOfWorker,
     });
-    return groups.find(({ name }) => name === group)?.state;
+    return groups.find(({ name }) => name === group)?.state === 'acked';
   }
 
   /**
@@ -279,9 +249,14 @@ export class GroupMessages {
   browse(group: string, query: BrowseQuery = {}, options: CallOptions = {}): Promise<BrowsePage> {
     const path = this.#paths.messages(group);
     const isSlowRead = query.search !== undefined;
-    return this.#calls
-      .ask<BrowsePage>({ ...options, method: 'GET', path, query, repeatable: true, isSlowRead })
-      .catch((cause: unknown) => explainOlderNode(cause, query.state));
+    return this.#calls.ask({
+      ...options,
+      method: 'GET',
+      path,
+      query,
+      repeatable: true,
+      isSlowRead,
+    });
   }
 
   /**
@@ -399,7 +374,7 @@ export class GroupMessages {
     if (!isChosen) {
       return ask();
     }
-    const read = this.idReader(
+    const read = this.matches.idReader(
       group,
       { state: delayed ? 'scheduled' : 'retrying', search },
       options,
@@ -412,35 +387,6 @@ export class GroupMessages {
       }
     }
     return { retried };
-  }
-
-  /**
-   * Returns a function that reads the ids of matches. Below feature level 8, it reads whole
-   * messages for them.
-   * @internal
-   */
-  idReader(group: string, { state, search }: IdSelection, options: CallOptions) {
-    let isOld = false;
-    return async (request: PageRequest): Promise<IdPage> => {
-      const query = { ...request, state, ...(search && { search }) };
-      try {
-        if (!isOld) {
-          return await this.matches.page(group, query, options);
-        }
-      } catch (error) {
-        isOld = error instanceof ChasquiError && error.code === 'upgrade_needed';
-        if (!isOld) {
-          throw error;
-        }
-      }
-      const limit = Math.min(limits.browsePayloadsMax, request.limit!);
-      const {
-        messages,
-        looked = messages.length,
-        cursor,
-      } = await this.browse(group, { ...query, limit }, options);
-      return { ids: messages.map(({ id }) => id), looked, cursor };
-    };
   }
 
   #recordPartition(group: string, messageId: string | undefined): void {

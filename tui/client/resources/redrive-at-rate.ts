@@ -1,7 +1,7 @@
 import { sleep } from '../transport/timers.ts';
 import { callOptions, knownOptions, type MethodUsage } from '../unknown-option-checks.ts';
 import type { Groups } from './groups.ts';
-import { type IdPage, matchPages, type PageRequest } from './message-search-actions.ts';
+import { matchPages, type PageRequest } from './message-search-actions.ts';
 import { type JobClock, retryDuringOutage, waitUntil } from './retry-during-outage.ts';
 
 /** A redrive with a rate sizes its batches for about this many calls per second. */
@@ -67,7 +67,7 @@ export async function* redriveDeadLetters(
     wait: (ms) => sleep(ms, signal).catch(() => {}),
     isWanted: () => signal?.aborted !== true,
   };
-  const read = groups.messages.idReader(name, { state: 'dead', search }, { signal });
+  const read = groups.messages.matches.idReader(name, { state: 'dead', search }, { signal });
   const readPatiently = (page: PageRequest) => retryDuringOutage(clock, () => read(page));
   const pages = ids ? [{ ids, looked: total }] : matchPages(readPatiently, total);
   // No signal here: a batch that has started must finish to be counted.
@@ -82,6 +82,12 @@ export async function* redriveDeadLetters(
 }
 
 type Redriven = Pick<RedriveStep, 'redriven' | 'withoutId'>;
+
+/** The ids of some matches, and the number of messages that were examined to find them. */
+interface IdPage {
+  readonly ids: readonly string[];
+  readonly looked: number;
+}
 
 export interface RedriveJob {
   /** The ids to redrive. With a search, a page has fewer ids than it has scanned. */

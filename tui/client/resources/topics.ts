@@ -19,8 +19,7 @@ import type {
 } from '../../../proto/http/topics.ts';
 import type { UpdatePreview } from '../../../proto/http/update-preview.ts';
 import { deletingOptionsIn } from '../../../proto/options.ts';
-import { withTopicName } from '../../../proto/shared/text/topics/topic-relative-filter.ts';
-import { ChasquiError, missingNameError } from '../chasqui-error.ts';
+import { missingNameError } from '../chasqui-error.ts';
 import { encodeJson } from '../send/encode-json.ts';
 import { RestCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions } from '../transport/transport.ts';
@@ -31,7 +30,7 @@ import {
   knownCreateOptions,
   lacksName,
 } from './create-if-not-exists.ts';
-import { fetchDefinition } from './older-node-errors.ts';
+import { fetchDefinition } from './fetch-definition.ts';
 import { previewUpdate } from './preview-update.ts';
 
 export const removeTopicOptions = { withSubscriptions: true, asOf: true } as const;
@@ -103,17 +102,12 @@ export class Topics extends RestCalls {
   }
 
   /**
-   * Fetches the options and the partitions. Unlike `info`, it works while partitions are down, if
-   * the node has release 0.8.0 or later.
+   * Fetches the options and the partitions. Unlike `info`, it works while partitions are down.
    * @internal
    */
-  static definition(
-    topics: Topics,
-    name: string,
-    options: CallOptions = {},
-  ): Promise<DefinedTopic> {
+  definition(name: string, options: CallOptions = {}): Promise<DefinedTopic> {
     const routes = { paths: topicPaths, resultField: 'partitions' };
-    return fetchDefinition(topics.calls, routes, name, options);
+    return fetchDefinition(this.calls, routes, name, options);
   }
 
   /** Changes only the given options. @throws ChasquiError `topic_not_found`, `forbidden`. */
@@ -150,17 +144,13 @@ export class Topics extends RestCalls {
     refuseUnknownOptions(options, 'topics.remove(name, …)', removeTopicOptions);
 
     const { withSubscriptions, asOf, ...rest } = options;
-    // An older node refuses these parameters, even with the value false.
-    const query = { withSubscriptions: withSubscriptions || undefined, asOf };
-    await this.calls
-      .call({
-        ...rest,
-        method: 'DELETE',
-        path: topicPaths.one(name),
-        query,
-        repeatable: false,
-      })
-      .catch(explainOlderNode);
+    await this.calls.call({
+      ...rest,
+      method: 'DELETE',
+      path: topicPaths.one(name),
+      query: { withSubscriptions, asOf },
+      repeatable: false,
+    });
   }
 
   /**
@@ -207,8 +197,7 @@ export class Topics extends RestCalls {
       ...options,
       method: 'GET',
       path: topicPaths.messages(name),
-      // A node before release 0.7.0 does not add the name itself.
-      query: { ...query, filter: query.filter && withTopicName(name, query.filter) },
+      query,
       repeatable: true,
       isSlowRead: query.search !== undefined,
     });
@@ -256,14 +245,4 @@ export class Topics extends RestCalls {
       repeatable: true,
     });
   }
-}
-
-/** Throws an error again. A node that does not know `withSubscriptions` gives `upgrade_needed`. */
-function explainOlderNode(cause: unknown): never {
-  const issues = cause instanceof ChasquiError ? cause.issues : undefined;
-  if (!issues?.some(({ path }) => path === '/query/withSubscriptions')) {
-    throw cause;
-  }
-  const detail = 'This node cannot delete a topic with its subscriptions. Nothing was deleted.';
-  throw new ChasquiError('upgrade_needed', { detail, cause });
 }

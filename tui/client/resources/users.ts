@@ -34,7 +34,6 @@ export class Users extends RestCalls {
       method: 'POST',
       path: userPaths.users,
       body,
-      hasPassword: true,
       repeatable: false,
     });
   }
@@ -49,7 +48,6 @@ export class Users extends RestCalls {
       method: 'POST',
       path: userPaths.import,
       body,
-      hasPassword: true,
       repeatable: false,
     });
   }
@@ -95,7 +93,6 @@ export class Users extends RestCalls {
       method: 'PUT',
       path: userPaths.password,
       body,
-      hasPassword: true,
       repeatable: false,
     });
   }
@@ -141,7 +138,6 @@ export class Users extends RestCalls {
       method: 'PATCH',
       path: userPaths.user(username),
       body,
-      hasPassword: patch?.password !== undefined,
       repeatable: true,
     });
   }
@@ -193,7 +189,6 @@ export class Sessions extends RestCalls {
       method: 'POST',
       path: userPaths.sessions,
       body,
-      hasPassword: true,
       repeatable: true,
     } as const;
     return tokensOf(await this.calls.call(call));

@@ -31,11 +31,6 @@ export class Batcher<Item> {
     this.#wake();
   }
 
-  /** Queues items for a retry, ahead of all items that wait for a batch. */
-  putBack(items: readonly Item[]): void {
-    this.#waiting = [...items, ...this.#waiting];
-  }
-
   /** Resolves when no item is waiting or in flight. */
   async idle(): Promise<void> {
     if (this.#isWaking || this.#open > 0) {

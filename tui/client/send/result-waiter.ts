@@ -47,10 +47,7 @@ const idleMs = 200;
 interface Caller extends Pick<DigestWaitOptions, 'onProgress' | 'isDuplicate'> {
   /** The last progress that the caller got, as JSON. */
   progress?: string;
-  /**
-   * The digest of the awaited message, from its sender or else from the first response. Nodes
-   * before 0.3.0 give none.
-   */
+  /** The digest of the awaited message, from its sender or else from the first response. */
   digest: string | undefined;
   resolve(end: MessageEnd): void;
   reject(this: void, error: unknown): void;

@@ -12,7 +12,7 @@ export interface NumberedMessage extends EncodedMessage {
   readonly sequence: number;
 }
 
-/** Builds the body of a send request as JSON, which nodes of every release read. */
+/** Builds the body of a send request as JSON, for a proxy that refuses packed batches. */
 export function jsonBody(producerId: string, batch: readonly NumberedMessage[]): string {
   const messages = batch.map((message) => `${fieldsOf(message)},${payloadField(message)}}`);
   return `{"producerId":"${producerId}","messages":[${messages.join()}]}`;

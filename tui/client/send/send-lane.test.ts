@@ -4,7 +4,6 @@ import { patienceMs } from '../../../broker/test/rig/wait-until.ts';
 import { callSocket } from '../../../proto/calls/websocket-framing.ts';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import type { Cluster } from '../../../proto/http/cluster.ts';
-import { openRequestsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { seededRandom } from '../test/seeded-random.ts';
 import { type AdvanceClock, withClock } from '../test/with-clock.ts';
@@ -63,8 +62,7 @@ class Rig {
     this.sender = new Sender(
       { carry, refusedBy() {} },
       {
-        cluster: async () =>
-          ({ partitionCount: 64, featureLevel: openRequestsFeatureLevel }) as Cluster,
+        cluster: async () => ({ partitionCount: 64 }) as Cluster,
         spreadOf: async () => 1,
         timeoutMs: 300_000,
         backoff: { baseMs: 0, maxMs: 0 },

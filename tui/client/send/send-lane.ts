@@ -11,7 +11,7 @@
 // one before. So while responses are slow, a further request opens every few milliseconds, up to
 // the node's limit (`lane-throttle.ts`). If one overtakes another, the leader holds it back
 // (`reorder-buffer.ts`). After a failure, the requests are repeated one at a time, oldest first.
-// Older nodes always get one request at a time.
+// Behind a proxy that refuses packed batches, a lane sends JSON, one request at a time.
 //
 //     waiting ──number──▶ in an open request ──receipt or final error──▶ done
 //        ▲                    │     │   ▲
@@ -38,7 +38,6 @@
 import type { Cluster } from '../../../proto/http/cluster.ts';
 import type { Receipt, Refused } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
-import { openRequestsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { digestOfNumbered } from '../../../proto/log/message-digest.ts';
 import { randomId } from '../../../proto/shared/bytes.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
@@ -85,12 +84,15 @@ export type LaneTransport = Pick<AuthorizedCalls, 'carry' | 'refusedBy'>;
 /** The facts that the lanes of a client have learned about its cluster. */
 export interface ClusterFacts {
   partitionCount: number | undefined;
-  /** Whether the nodes take packed batches, and several open requests. */
+  /**
+   * Whether lanes send packed batches, and open several requests. False until the partitions are
+   * known, and after a proxy has refused such a batch.
+   */
   isPacked: boolean;
 }
 
 export interface SendLaneOptions {
-  /** Fetches the cluster's feature level, and its number of partitions, which never changes. */
+  /** Fetches the cluster's number of partitions, which never changes. */
   readonly cluster: (options: CallOptions) => Promise<Cluster>;
   /** Fetches a topic's number of partitions. It can change if the topic is recreated. */
   readonly spreadOf: (topic: string, options: CallOptions) => Promise<number>;
@@ -600,9 +602,9 @@ export class SendLane {
           signal,
           timeoutMs: Math.max(this.#options.timeoutMs, msLeft(batch)),
         });
-        const { partitionCount, featureLevel = 1 } = await unlessAborted(asked, signal);
+        const { partitionCount } = await unlessAborted(asked, signal);
         this.#facts.partitionCount = partitionCount;
-        this.#facts.isPacked = featureLevel >= openRequestsFeatureLevel;
+        this.#facts.isPacked = true;
       }
     } catch (error) {
       if (error !== withdrawn) {

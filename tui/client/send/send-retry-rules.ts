@@ -70,9 +70,7 @@ export function mayFailWholeBatch(error: unknown): boolean {
   return error instanceof ChasquiError && spoiling.has(error.code);
 }
 
-/**
- * Whether a packed batch was refused for its form: by a proxy, or by a node of an older release.
- */
+/** Whether a proxy has refused a packed batch for its media type. */
 export function refusesPacked(error: unknown): boolean {
   return error instanceof ChasquiError && error.status === 415;
 }

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { freePorts } from '../../../broker/test/rig/network/free-ports.ts';
+import { packedBatchType } from '../../../proto/calls/packed-batch-media-types.ts';
 import { callSocket } from '../../../proto/calls/websocket-framing.ts';
 import { type ErrorCode, errorCatalogue } from '../../../proto/error-catalogue.ts';
 import { identityHeader } from '../../../proto/http/broker-identity-header.ts';
@@ -47,7 +48,8 @@ export interface ReportedCluster {
 
 /**
  * An HTTP server that responds by script. It ends polls and handles discovery requests itself,
- * reporting 32 partitions.
+ * reporting 32 partitions. It refuses packed batches as a proxy may, so a script gets the sends as
+ * JSON, one request at a time.
  */
 export class ScriptedNode {
   /** All requests in order, except discovery requests. */
@@ -59,7 +61,7 @@ export class ScriptedNode {
   /** Whether such a request gets no response, as from a proxy that cannot carry a socket. */
   hangsAtUpgrades = false;
   script: Script;
-  /** The identity in each response. Without one, the node acts as one of an older release. */
+  /** The identity in each response. Without one, a proxy seems to have removed it. */
   identity: string | undefined;
   /** The headers of each request for `/healthz`. */
   readonly probes: ScriptedRequest['headers'][] = [];
@@ -162,6 +164,9 @@ export class ScriptedNode {
     if (path === clusterPaths.healthz) {
       this.probes.push(headers);
       return reply(request, response, { status: 204 });
+    }
+    if (headers['content-type'] === packedBatchType) {
+      return reply(request, response, { status: 415 });
     }
     const one: ScriptedRequest = {
       method,

@@ -32,7 +32,7 @@ export type MemberScript = (
   index: number,
 ) => ScriptedResponse | Promise<ScriptedResponse>;
 
-export const clusterIdentity = 'cluster=ours&timeline=&level=10';
+export const clusterIdentity = 'cluster=ours&timeline=&level=11';
 
 const unreached = { address: '', live: false };
 

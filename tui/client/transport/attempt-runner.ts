@@ -1,4 +1,3 @@
-import { takesProcessHeader } from '../../../proto/http/paths.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import type { NodeList } from '../nodes/node-list.ts';
 import type { RemoteNode } from '../nodes/remote-node.ts';
@@ -62,7 +61,6 @@ const conclusiveMs = 1_000;
  */
 export class AttemptRunner {
   watcher: NodeWatcher | undefined;
-  takesProcess = false;
   wasServed = false;
   readonly #nodes: NodeList;
   /**
@@ -131,7 +129,7 @@ export class AttemptRunner {
         return this.#read(node, call, given.outcome, 0);
       }
 
-      if (!node.takesToken || call.hasPassword) {
+      if (!node.takesToken) {
         await node.admit(call, timeoutMs);
       }
 
@@ -186,7 +184,6 @@ export class AttemptRunner {
 
     node.recordResponse(response);
     node.pool.recordResponse?.(response);
-    this.takesProcess ||= response.header(takesProcessHeader.name) === takesProcessHeader.value;
     return response;
   }
 

@@ -43,11 +43,6 @@ export class AuthorizedCalls {
     return this.#tokens.hasToken;
   }
 
-  /** Whether a receive may have the field `process`, which an older node refuses. */
-  get takesProcess(): boolean {
-    return this.#transport.takesProcess;
-  }
-
   /**
    * Makes a send, receive or settle.
    * @throws (rejects with) ChasquiError, or the reason of the call's signal.

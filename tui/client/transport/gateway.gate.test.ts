@@ -35,11 +35,11 @@ test("a worker and its sends outlast a gateway's own responses, and no job loses
   ));
 
 for (const status of [401, 403, 404, 405]) {
-  test(`programs work behind a gateway that responds with ${status} to the paths that 0.7.0 lacks`, () =>
+  test(`programs work behind a gateway that responds with ${status} to the path of a definition`, () =>
     withNode(inMemory, ({ address, token }) =>
       withGateway(address, async (gateway) => {
         gateway.ownResponse = { status };
-        gateway.interceptedPaths = /\/(definition|copy)$/;
+        gateway.interceptedPaths = /\/definition$/;
         await using client = await connect({ nodes: gateway.url, token, learnNodes: false });
         await client.topics.create({ name: 'news' });
         await client.queues.create({ name: 'jobs' });
@@ -48,11 +48,7 @@ for (const status of [401, 403, 404, 405]) {
         const worker = client.queue('jobs').work(() => 'done', { results: true });
         assert.is(await client.queue('jobs').request({ payload: 1 }), 'done');
         await worker.stop();
-
-        // After this error, `queue move` sends the copies itself.
-        const copied = client.queues.copyMessages('jobs', { to: 'other', ids: ['1-1'] });
-        assert.is((await rejection(copied)).code, 'upgrade_needed');
-        assert.ok(gateway.seen.refusals >= 3);
+        assert.is(gateway.seen.refusals, 2);
       }),
     ));
 }
@@ -65,7 +61,7 @@ const ownPages = [
   { status: 302, text: '' },
 ];
 for (const response of ownPages) {
-  test(`programs start if a gateway responds with ${JSON.stringify(response)} for a definition, but a copy has no fallback`, () =>
+  test(`programs start if a gateway responds with ${JSON.stringify(response)} for a definition`, () =>
     withNode(inMemory, ({ address, token }) =>
       withGateway(address, async (gateway) => {
         gateway.ownResponse = response;
@@ -80,15 +76,6 @@ for (const response of ownPages) {
         void client.queue('jobs').work(() => 'done', { results: true });
         assert.is(await client.queue('jobs').request({ payload: 1 }), 'done');
         assert.is(gateway.seen.refusals, 3);
-
-        // The copy may be stored, so `queue move` must not send it in another way.
-        gateway.interceptedPaths = /\/copy$/;
-        const copied = client.queues.copyMessages(
-          'jobs',
-          { to: 'b', ids: ['1-1'] },
-          { timeoutMs: 100 },
-        );
-        assert.is.not(await copied.catch(({ code }) => code), 'upgrade_needed');
       }),
     ));
 }

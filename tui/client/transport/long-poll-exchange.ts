@@ -5,10 +5,10 @@ import { exchangeHttp, type HttpRequest, type HttpResponse } from './http-exchan
 import { onAbort, sleep } from './timers.ts';
 
 /**
- * How long an aborted poll waits for its response. The wait is shorter if the node cannot end
- * polls.
+ * How long an aborted poll waits for its response. The wait is shorter if the request to end the
+ * poll fails, as behind a proxy that refuses its path.
  */
-export const abortGraceMs = { usual: 3_000, olderNode: 500 };
+export const abortGraceMs = { usual: 3_000, afterFailure: 500 };
 const askAgainMs = 100;
 
 const processName = Math.random().toString(36).slice(2);
@@ -34,7 +34,7 @@ export async function exchangeLongPoll(
       return giveUp();
     }
     giveUpAfter(abortGraceMs.usual);
-    askToEnd(node, id, request, over.signal).catch(() => giveUpAfter(abortGraceMs.olderNode));
+    askToEnd(node, id, request, over.signal).catch(() => giveUpAfter(abortGraceMs.afterFailure));
   };
   const headers = { ...request.headers, [pollHeader]: id };
   const stopListening = request.signal && onAbort(request.signal, end);
@@ -53,7 +53,7 @@ export async function exchangeLongPoll(
 
 /**
  * Asks until a node has ended the poll. The question may overtake the poll, or a load balancer may
- * give it to another node. Rejects if the node cannot end polls.
+ * give it to another node. Rejects if the request fails.
  */
 async function askToEnd(
   { pool, address }: RemoteNode,

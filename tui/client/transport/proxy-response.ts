@@ -54,16 +54,14 @@ export function proxyFailure(
 
 /**
  * Converts a proxy's refusal of a path into `route_not_found`. Undefined for other responses. A
- * proxy may also refuse with its own page or a redirect. That counts only for a read, because a
- * write may have reached the node.
+ * proxy may also refuse with its own page or a redirect.
  */
 export function unknownPathFailure(
   response: HttpResponse,
   about: string,
-  isRead: boolean,
 ): AttemptFailure | undefined {
   const { status } = response;
-  const isRefusal = refusalsOfPath.includes(status) || (isRead && status < 400);
+  const isRefusal = refusalsOfPath.includes(status) || status < 400;
   if (!isRefusal) {
     return undefined;
   }

@@ -25,8 +25,7 @@ export function readResponse(
   hasMetNode: boolean,
 ): Reading {
   const { status, body: bytes } = response;
-  const isOptionalRead = call.hasFallback === true && call.method === 'GET';
-  const body = isOptionalRead ? parseOrSkip(response) : parseBody(response);
+  const body = call.hasFallback ? parseOrSkip(response) : parseBody(response);
   const sentAt = response.header('date');
   const requestId = response.header('x-request-id');
 
@@ -39,9 +38,7 @@ export function readResponse(
 
   const about = `${call.method} ${call.path}`;
   if (!isProblem(body)) {
-    const unknownPath = call.hasFallback
-      ? unknownPathFailure(response, about, isOptionalRead)
-      : undefined;
+    const unknownPath = call.hasFallback ? unknownPathFailure(response, about) : undefined;
     return { kind: 'foreign', outcome: unknownPath ?? proxyFailure(response, about, hasMetNode) };
   }
 

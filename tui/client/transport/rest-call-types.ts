@@ -31,8 +31,6 @@ export interface RestCall extends InternalCallOptions {
    * retry at another node.
    */
   readonly repeatable: boolean | 'once';
-  /** Whether the body holds a password or its hash, which not every learned address may get. */
-  readonly hasPassword?: boolean | undefined;
   /** Duration of a long-poll, in ms. */
   readonly waitMs?: number | undefined;
   /**
@@ -56,8 +54,8 @@ export interface RestCall extends InternalCallOptions {
    */
   readonly isOfWorker?: boolean | undefined;
   /**
-   * Whether the caller falls back to an older route after `route_not_found`. A proxy that allows
-   * only the paths it knows then gives that error too.
+   * Whether this is a read whose caller has another route. A proxy's refusal of the path then gives
+   * `route_not_found`.
    */
   readonly hasFallback?: boolean | undefined;
   /** A field that every result of a node has. A response without it comes from another server. */
@@ -74,7 +72,6 @@ export const callFields: Record<keyof RestCall | 'onSocket', true> = {
   body: true,
   headers: true,
   repeatable: true,
-  hasPassword: true,
   waitMs: true,
   isSlowRead: true,
   leases: true,

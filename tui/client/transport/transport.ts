@@ -109,11 +109,6 @@ export class Transport {
     this.#options = options;
   }
 
-  /** Whether a node has said that its cluster takes the field `process` in a receive. */
-  get takesProcess(): boolean {
-    return this.#attempts.takesProcess;
-  }
-
   /** Whether any REST call of this client has succeeded. */
   get wasServed(): boolean {
     return this.#attempts.wasServed;
@@ -283,7 +278,7 @@ export class Transport {
       this.#throwIfEnded(call);
     }
     const leader = this.#leaders.nameOf(call.place);
-    return given?.node ?? this.#nodes.next(tried, leader, call.hasPassword);
+    return given?.node ?? this.#nodes.next(tried, leader);
   }
 
   #throwIfEnded({ signal }: RestCall): void {
@@ -319,7 +314,7 @@ export class Transport {
     }
 
     const oneByOne = rule.again === 'elsewhere' || rule.again === 'others';
-    if (oneByOne && this.#nodes.hasOther(retry.tried, call.hasPassword)) {
+    if (oneByOne && this.#nodes.hasOther(retry.tried)) {
       return 0;
     }
     const needsRetryAfter = rule.again === 'others' || rule.again === 'retryAfter';
@@ -379,7 +374,7 @@ export class Transport {
     return isLost
       ? new ChasquiError('unreachable', {
           ...options,
-          detail: this.#nodes.troubles(call.hasPassword),
+          detail: this.#nodes.troubles(),
         })
       : error;
   }

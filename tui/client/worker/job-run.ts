@@ -1,5 +1,4 @@
 import { ChasquiError } from '../chasqui-error.ts';
-import { assignable } from '../receive/assignable-getters.ts';
 import type { ReceivedMessage } from '../receive/received-message.ts';
 import { callAfter } from '../transport/timers.ts';
 import { AsyncContextTracker } from './async-context-tracker.ts';
@@ -122,10 +121,10 @@ export class JobContext {
    * would be slow.
    */
   static readonly #signal = {
-    ...assignable('signal', function (this: JobContext) {
+    get(this: JobContext) {
       this.#job.hasSignal = true;
       return this.#job.aborter.signal;
-    }),
+    },
     enumerable: true,
   };
   declare readonly signal: AbortSignal;

@@ -27,8 +27,8 @@ interface Rig {
 }
 
 interface Network {
-  /** Hides the field `acked`, as a node before 0.8.0 does. */
-  readonly isNodeOld?: boolean;
+  /** Hides the field `acked`, as a new leader does. */
+  readonly hidesAcked?: boolean;
   /** Delays the responses to cancels, and to acks by `settle`, until a lease was refused. */
   readonly isHeartbeatFirst?: boolean;
   readonly losesCancelResponses?: boolean;
@@ -70,7 +70,7 @@ function withQueue(body: (rig: Rig) => Promise<void>, network: Network = {}): Pr
       for (const { lease } of results.filter((result) => 'error' in result)) {
         refused.add(String(lease));
       }
-      const shown = results.map((one) => (network.isNodeOld ? { ...one, acked: undefined } : one));
+      const shown = results.map((one) => (network.hidesAcked ? { ...one, acked: undefined } : one));
       return Response.json({ results: shown });
     };
     await using client = await connect({ nodes: url, token, fetch: watchedFetch });
@@ -126,14 +126,14 @@ const ownEnds = ({ client, queue, other }: Rig): Record<string, Action> => ({
     other.messages.settle('q', { release: ['none'], ackWithResult: [{ lease, result: 1 }] }),
 });
 
-test('a job goes on after its own cancel or ack, also with an older node', () =>
+test('a job goes on after its own cancel or ack, also if the node does not report the ack', () =>
   withQueue(async (rig) => assert.equal(await abortsAfter(rig, ownEnds(rig)), {}), {
-    isNodeOld: true,
+    hidesAcked: true,
   }));
 
 test('a job goes on if the heartbeat learns of its own cancel or ack before the call does', () =>
   withQueue(async (rig) => assert.equal(await abortsAfter(rig, ownEnds(rig)), {}), {
-    isNodeOld: true,
+    hidesAcked: true,
     isHeartbeatFirst: true,
   }));
 

@@ -11,7 +11,7 @@
 import type { Settled, SettleRefused, SettleRequest } from '../../../proto/http/messages.ts';
 import type { CancelPrefixResult, CancelResult } from '../../../proto/http/unique-jobs.ts';
 import { ChasquiError } from '../chasqui-error.ts';
-import { ReceivedMessage } from '../receive/received-message.ts';
+import type { ReceivedMessage } from '../receive/received-message.ts';
 import { type Interruption, JobRun } from './job-run.ts';
 
 /** The effect of a call on a job's message. */
@@ -102,10 +102,9 @@ function indexesOfAcks(request: SettleRequest): Map<string, number> {
 
 /** The messages of the calling handler that are in a queue, and have a matching dedup id. */
 function messagesOfCaller(queue: string, matches: (dedupId: string) => boolean): ReceivedMessage[] {
-  return JobRun.messagesOfCaller().filter((message) => {
-    const dedupId = ReceivedMessage.dedupIdOf(message);
-    return message.group === queue && dedupId !== undefined && matches(dedupId);
-  });
+  return JobRun.messagesOfCaller().filter(
+    ({ group, dedupId }) => group === queue && dedupId !== undefined && matches(dedupId),
+  );
 }
 
 /** A refused cancel has no effect. After a lost response or an abort, it may have one. */

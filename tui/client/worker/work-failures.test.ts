@@ -92,7 +92,7 @@ test('a node that refuses a batch because of one settlement still gets the other
   queue.push(1, 2, 3, 4, 5);
   await withClient(
     (asked) =>
-      /refused|temporary/.test(JSON.stringify(asked.body))
+      JSON.stringify(asked.body).includes('refused')
         ? problem('invalid_request')
         : queue.script(asked),
     async ({ client }) => {
@@ -108,12 +108,7 @@ test('a node that refuses a batch because of one settlement still gets the other
         ({ status }) => status === 'rejected',
       );
       assert.equal(failed, [false, true, false, false, false]);
-      assert.equal(queue.settled.map(({ kind }) => kind).sort(), [
-        'ack',
-        'ack',
-        'reject',
-        'release',
-      ]);
+      assert.equal(queue.settled.map(({ kind }) => kind).sort(), ['ack', 'ack', 'nack', 'reject']);
     },
   );
 });

@@ -230,12 +230,12 @@ test('a job that is delivered again while its ack is open is acked with the new 
   });
 });
 
-test('a node without late acks leaves the error stale_lease', () => {
+test('a late ack whose request fails leaves the error stale_lease', () => {
   const queue = new ScriptedQueue('jobs');
   queue.push(1);
   queue.stale.add('lease-1');
   return withClient(
-    (asked) => (asked.body?.late ? problem('upgrade_needed') : queue.script(asked)),
+    (asked) => (asked.body?.late ? problem('forbidden') : queue.script(asked)),
     async ({ client }) => {
       const reported: unknown[] = [];
       void client.queue('jobs').work(() => {}, {

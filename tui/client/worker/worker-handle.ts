@@ -1,5 +1,3 @@
-import { assignable } from '../receive/assignable-getters.ts';
-
 /**
  * What a worker is doing. `polling`: it takes messages whenever it can run another job. `paused`:
  * `pause()` was called, or `concurrency` + 10 abandoned handlers still run.
@@ -52,8 +50,8 @@ export function startWorker(create: () => WorkerControls & { run(): Promise<void
     await created.run();
   };
   return Object.defineProperties(run(), {
-    state: assignable('state', () => worker.state),
-    running: assignable('running', () => worker.running),
+    state: { get: () => worker.state },
+    running: { get: () => worker.running },
     concurrency: {
       get: () => worker.concurrency,
       set: (value: number) => (worker.concurrency = value),

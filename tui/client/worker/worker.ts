@@ -640,8 +640,7 @@ export function settleFailure(
     return message.reject(error.message);
   }
   const delayMs =
-    ReceivedMessage.retryPauseOf(message) ??
-    Math.min(backoffMs(backoff, message.attempt), limits.delayMsMax);
+    message.retryPauseMs ?? Math.min(backoffMs(backoff, message.attempt), limits.delayMsMax);
   return message.nack({ delayMs, error: failureText(error) });
 }
 

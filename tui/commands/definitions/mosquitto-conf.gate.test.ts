@@ -205,13 +205,4 @@ test('a file that cannot be imported is refused with its location and a fix, and
     assert.is((await run('user ls')).rows.length, 3);
   }));
 
-test('mosquitto.conf is refused below feature level 6, also in a dry run', () =>
-  withAdmin(
-    async ({ apply }) => {
-      const { err } = await apply({ conf, acl: '', passwd: passwords('door') }, '--dry-run');
-      assert.match(err, 'needs feature level 6');
-    },
-    { maxFeatureLevel: 5 },
-  ));
-
 test.run();

@@ -2,8 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { ana, withMqttNode } from '../../../broker/test/mqtt/mqtt-node.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
-import { type Chasqui, ChasquiError, connect } from '../../client/client.ts';
-import { withNodeAndClient } from '../../client/test/with-node.ts';
+import { type Chasqui, connect } from '../../client/client.ts';
 import { createDemoResources } from '../../operations/demo/demo-resources.ts';
 import { runDemoTraffic } from '../../operations/demo/demo-traffic.ts';
 import { type CommandRig, startCommandLine, withCommands } from '../test/with-commands.ts';
@@ -73,12 +72,6 @@ test('the demo devices leave their latest reports as JSON', () =>
     assert.equal(Object.keys(messages[0]!.payload as object), ['temperature', 'humidity']);
     demo.shell.interrupt();
     await demo.ended;
-  }));
-
-test('the demo leaves out a schedule that the cluster is too old for', () =>
-  withNodeAndClient(async (client) => {
-    client.schedules.create = () => Promise.reject(new ChasquiError('upgrade_needed'));
-    assert.is((await createDemoResources(client, {})).length, 10);
   }));
 
 test('with --keep the demo data stays, also after the next demo', () =>

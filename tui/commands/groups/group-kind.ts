@@ -32,8 +32,7 @@ export interface GroupKind extends ResourceKind<GroupDescription> {
 export const groupList = (noun: GroupKind['noun']): GroupKind['ls'] => ({
   options: {
     oldest: flag('Add the age of the oldest message; the node may have to read it from disk'),
-    // Left out of the request unless it is given, because an older node would refuse it.
-    why: { ...flag('Add the worst cause of trouble'), absent: undefined },
+    why: flag('Add the worst cause of trouble'),
   },
   examples: [
     `chasqui ${noun} ls --sort trouble --count 10`,

@@ -2,7 +2,7 @@ import type { Delivery } from '../../client/client.ts';
 import {
   ChasquiError,
   type GroupMessages,
-  Groups,
+  type Groups,
   ReceivedMessage,
   releaseAll,
   SettleRate,
@@ -94,7 +94,7 @@ export class OutputAcker {
     const { context, ack, lease } = options;
     const isKept = ack && context.shell.pipeBytes > 0;
     const leaseMs = isKept
-      ? (lease ?? (await Groups.definition(groups, name, context.call)).options.leaseMs)
+      ? (lease ?? (await groups.definition(name, context.call)).options.leaseMs)
       : undefined;
     return new OutputAcker(name, groups.messages, options, leaseMs);
   }

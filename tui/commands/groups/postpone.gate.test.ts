@@ -121,28 +121,6 @@ test('an empty search, and options that contradict each other, are refused', () 
     }
   }));
 
-test('below feature level 8 the new commands need an upgrade, and a redrive still takes a search', () =>
-  withCommands(
-    async (rig) => {
-      succeeded(await rig.run('queue create q'));
-      await flood(rig, 5);
-      for (const verb of [
-        'postpone q --search 7 --yes',
-        'delete q --search 7 --yes',
-        'retry q --postponed',
-      ]) {
-        assert.match((await rig.run(`queue ${verb} --json`)).err, 'upgrade_needed');
-      }
-      const { rows } = succeeded(await rig.run('queue receive q --count 5'));
-      succeeded(await rig.run(['queue', 'reject', 'q', ...rows.map(({ lease }) => lease)]));
-      assert.is(
-        succeeded(await rig.run('queue redrive q --search json.project:7')).rows[0].redriven,
-        4,
-      );
-    },
-    { maxFeatureLevel: 7 },
-  ));
-
 test('a caller that waits for a postponed job learns of its end', () =>
   withCommands(async (rig) => {
     succeeded(await rig.run('queue create q'));
@@ -218,22 +196,14 @@ test('!error:TEXT keeps a message that is ready again after a failure, and count
     assert.is(succeeded(await rig.run('queue browse q')).rows[0].id, id);
   }));
 
-for (const [maxFeatureLevel, postponed] of [
-  [8, 1],
-  [9, 0],
-] as const) {
-  test(`a rule that is stored at feature level ${maxFeatureLevel} matches by the rules of that level`, () =>
-    withCommands(
-      async ({ run }) => {
-        succeeded(await run('queue create q'));
-        const [{ id }] = succeeded(await run('queue send q {}')).rows;
-        const partOfId = id.slice(0, id.indexOf('-') + 1);
-        const ran = succeeded(await run(['queue', 'postpone', 'q', '--search', partOfId, '--yes']));
-        assert.is(ran.rows[0].postponed, postponed);
-      },
-      { maxFeatureLevel },
-    ));
-}
+test('a rule does not match a part of an id', () =>
+  withCommands(async ({ run }) => {
+    succeeded(await run('queue create q'));
+    const [{ id }] = succeeded(await run('queue send q {}')).rows;
+    const partOfId = id.slice(0, id.indexOf('-') + 1);
+    const ran = succeeded(await run(['queue', 'postpone', 'q', '--search', partOfId, '--yes']));
+    assert.is(ran.rows[0].postponed, 0);
+  }));
 
 test('a rule with conditions says them, and its messages have no date in the year 9999', () =>
   withCommands(async (rig) => {

@@ -2,7 +2,6 @@
 // that reads one of these states reports the matches in the other.
 import type { Matches } from '../../client/client.ts';
 import { matchPages } from '../../client/internal.ts';
-import { hasErrorCode } from '../../operations/has-error-code.ts';
 import { formatCommand } from '../../text/suggested-commands.ts';
 import type { CommandContext } from '../command.ts';
 import { connectionTargetOf } from '../connection/connection-target.ts';
@@ -45,7 +44,7 @@ async function otherStateOf(
 ): Promise<Matches['state'] | undefined> {
   const groups = kind.calls(await client());
   const ifMatching = async (other: Matches['state']) => {
-    const read = groups.messages.idReader(name, { state: other, search }, call);
+    const read = groups.messages.matches.idReader(name, { state: other, search }, call);
     for await (const { ids } of matchPages(read)) {
       if (ids.length > 0) {
         return other;
@@ -60,11 +59,5 @@ async function otherStateOf(
   if (state !== 'ready' || !(await groups.info(name, call)).postponed) {
     return undefined;
   }
-  return ifMatching('postponed').catch((error: unknown) => {
-    // Below feature level 9, a postponed message is only found among the scheduled ones.
-    if (hasErrorCode(error, 'upgrade_needed')) {
-      return ifMatching('scheduled');
-    }
-    throw error;
-  });
+  return ifMatching('postponed');
 }

@@ -57,20 +57,6 @@ test('a search among the ready messages names the command for its postponed matc
     );
   }));
 
-test('below feature level 9 the state postponed needs an upgrade, and the hint names scheduled', () =>
-  withCommands(
-    async (rig) => {
-      await givenPostponed(rig);
-
-      for (const verb of ['browse q', 'delete q --yes']) {
-        const { err } = await rig.run(`queue ${verb} ${search} --state postponed --json`);
-        assert.match(err, 'upgrade_needed', verb);
-      }
-      assert.match(hintedIn(await rig.run(`queue browse q ${search}`))!, '--state scheduled');
-    },
-    { maxFeatureLevel: 8 },
-  ));
-
 test('the list, the stats, a status and a found job tell postponed messages from delayed ones', () =>
   withCommands(async (rig) => {
     await givenPostponed(rig);

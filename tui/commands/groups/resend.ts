@@ -2,10 +2,11 @@ import { randomUUID } from 'node:crypto';
 import type { CorrectionJson } from '../../../proto/http/messages.ts';
 import { deliveryOptionsOf, messageOptions } from '../../../proto/options.ts';
 import { compactJson, prettyJson } from '../../../proto/shared/text/json/json-format.ts';
-import type { MessageStatus, Receipt } from '../../client/client.ts';
+import type { MessageStatus, Receipt, Subscription } from '../../client/client.ts';
 import { payloadBytes } from '../../client/internal.ts';
 import { hasErrorCode } from '../../operations/has-error-code.ts';
 import { omitUndefined } from '../../operations/omit-undefined.ts';
+import { unsettledCount } from '../../operations/unsettled-count.ts';
 import { headerLines } from '../../text/format-option-values.ts';
 import { isJson, utf8Of } from '../../text/payload-text.ts';
 import { type CommandContext, defineCommand, type TypedValues } from '../command.ts';
@@ -27,13 +28,8 @@ import { warnRetainedPayloads } from './remaining-payload-warning.ts';
 import {
   fetchWaitingMessage,
   keptDueTime,
-  keptExpiry,
-  newSenderText,
   overtakingText,
   type QueuedMessage,
-  removeOriginal,
-  replacingFields,
-  requireCapacity,
 } from './resend-waiting-message.ts';
 import { dedupIdWarning } from './taken-dedup-id-warnings.ts';
 
@@ -42,7 +38,7 @@ type OriginalMessage = Omit<MessageStatus, 'groups'>;
 type Original = { readonly message: MessageStatus; readonly queued: QueuedMessage | undefined };
 type Resent = Receipt & { readonly deleted: boolean; readonly withoutId?: boolean } & (
     | { readonly deadLetter: string }
-    | { readonly original: string; readonly ran: boolean }
+    | { readonly original: string; readonly ran: false }
   );
 
 const { key, delayMs, ttlMs, headers, contentType } = messageOptions;
@@ -67,7 +63,7 @@ export function messageValues(message: Partial<OriginalMessage>): TypedValues {
 }
 
 /** The key, priority and retry options that a copy of a message keeps. */
-export const keptFields = (message: Partial<OriginalMessage>) =>
+const keptFields = (message: Partial<OriginalMessage>) =>
   omitUndefined({ ...deliveryOptionsOf(message), key: message.key || undefined });
 
 const waiting = flag(
@@ -158,10 +154,10 @@ export const resend = (kind: GroupKind) =>
       if (warning) {
         context.note(warning);
       }
-      const corrected =
-        kind.noun === 'queue' && (await correct(args.name, original, correction, context));
       const resent =
-        corrected || (await sendAndDelete(kind, args.name, original, correction, context));
+        kind.noun === 'queue'
+          ? await correct(args.name, original, correction, context)
+          : await sendAndDelete(args.name, letter, correction, context);
       yield resent;
       if (!('error' in resent) && !context.screen) {
         await warnRetainedPayloads(kind.word, context);
@@ -173,96 +169,69 @@ function idWarningOf({ groups }: MessageStatus): string | undefined {
   return groups[0] && dedupIdWarning(groups[0]);
 }
 
-/**
- * Corrects a message of a queue in one step. Undefined if the cluster is below feature level 8, and
- * cannot do that.
- */
+/** Corrects a message of a queue in one step. */
 async function correct(
   name: string,
-  original: Original,
+  { message: { id }, queued }: Original,
   correction: CorrectionJson,
-  context: CommandContext,
-) {
-  const { id } = original.message;
-  try {
-    const receipt = await (await context.client()).messages.correct(
-      name,
-      id,
-      correction,
-      context.call,
-    );
-    const replaced = original.queued ? { original: id, ran: false } : { deadLetter: id };
-    return { ...receipt, ...replaced, deleted: true } satisfies Resent;
-  } catch (error) {
-    if (hasErrorCode(error, 'upgrade_needed') || hasErrorCode(error, 'route_not_found')) {
-      return undefined;
-    }
-    throw error;
-  }
+  { client, call }: CommandContext,
+): Promise<Resent> {
+  const receipt = await (await client()).messages.correct(name, id, correction, call);
+  return queued
+    ? { ...receipt, original: id, ran: false, deleted: true }
+    : { ...receipt, deadLetter: id, deleted: true };
 }
 
 /**
- * Corrects a message in two steps. It sends first, so a failure in between leaves two messages
- * instead of none.
+ * Corrects a dead letter of a subscription in two steps. It sends first, so a failure in between
+ * leaves two messages instead of none.
  */
 async function sendAndDelete(
-  kind: GroupKind,
   name: string,
-  { message: letter, queued }: Original,
+  letter: MessageStatus,
   correction: CorrectionJson,
   context: CommandContext,
 ): Promise<Resent | RefusedItem> {
-  const groups = kind.calls(await context.client());
-  const group = await groups.info(name, context.call);
-  const replacing = await replacingFields(queued, context);
-  if (replacing === undefined) {
-    requireCapacity(group, payloadBytes(correction).length);
-  }
-  const newSender = queued && (await newSenderText(queued, context));
-  if (newSender) {
-    context.note(newSender);
-  }
-  // Several subscriptions may hold the same dead letter, and correct it differently.
-  const scope = kind.noun === 'sub' ? `-${group.id}` : '';
+  const { subscriptions } = await context.client();
+  const subscription = await subscriptions.info(name, context.call);
+  requireCapacity(subscription, payloadBytes(correction).length);
+
   const message = {
-    ...(letter.address === undefined ? { queue: name } : parseAddress(letter.address)),
-    ...(await keptExpiry(queued, context)),
+    ...parseAddress(letter.address!),
     ...correction,
-    dedupId: `resent-${letter.uuid ?? letter.id}${scope}`,
-    ...replacing,
+    // Several subscriptions may hold the same dead letter, and correct it differently.
+    dedupId: `resent-${letter.uuid ?? letter.id}-${subscription.id}`,
   };
   const sent = (await sendBatch(context, [message], randomUUID()))[0]!;
   if ('error' in sent) {
     return sent;
   }
-  return finish(sent, letter.id, queued, () => groups.messages.remove(name, letter.id), context);
-}
 
-/**
- * Deletes the original of a correction that is stored. An original that is gone already is no
- * error.
- */
-async function finish(
-  sent: Receipt,
-  id: string,
-  queued: QueuedMessage | undefined,
-  remove: () => Promise<void>,
-  context: CommandContext,
-): Promise<Resent> {
-  const removal = queued
-    ? removeOriginal(queued, context)
-    : remove().then(() => ({ deleted: true, ran: false }));
-  const { deleted, ran } = await removal.catch((error: unknown) => {
+  try {
+    await subscriptions.messages.remove(name, letter.id);
+    return { ...sent, deadLetter: letter.id, deleted: true };
+  } catch (error) {
     if (hasErrorCode(error, 'message_not_found') || hasErrorCode(error, 'message_gone')) {
-      return { deleted: false, ran: false };
+      return { ...sent, deadLetter: letter.id, deleted: false };
     }
-    const { message } = describeError(error);
     throw new CommandError(
       'partly_done',
-      `Resent as ${sent.id}, but deleting ${id} failed: ${message}`,
+      `Resent as ${sent.id}, but deleting ${letter.id} failed: ${describeError(error).message}`,
     );
-  });
-  return queued ? { ...sent, original: id, deleted, ran } : { ...sent, deadLetter: id, deleted };
+  }
+}
+
+/** Refuses a correction for which a full subscription would drop another message. */
+function requireCapacity(subscription: Subscription, bytes: number): void {
+  const { maxLength, maxBytes, overflow } = subscription.options;
+  const isFull =
+    (maxLength > 0 && unsettledCount(subscription) >= maxLength) ||
+    (maxBytes > 0 && subscription.bytes + bytes > maxBytes);
+  if (!isFull || overflow !== 'drop-oldest') {
+    return;
+  }
+  const detail = `${subscription.name} would drop another message for the correction. Raise its limit, or wait for room.`;
+  throw new CommandError('queue_full', detail);
 }
 
 function resentText(resent: Resent): string {
@@ -271,13 +240,7 @@ function resentText(resent: Resent): string {
     ? `Already resent as ${id}, nothing new was sent`
     : `Resent as ${id}${resent.withoutId ? ' without its dedup id' : ''}`;
   if ('original' in resent) {
-    const { original, ran } = resent;
-    if (ran) {
-      return `${sent}, but ${original} ran meanwhile${deleted ? '. It is deleted now' : ', and was not deleted'}.`;
-    }
-    return deleted
-      ? `${sent}, which replaces ${original}.`
-      : `${sent}. ${original} has ended meanwhile, and may have run.`;
+    return `${sent}, which replaces ${resent.original}.`;
   }
   if (deleted) {
     return `${sent}, dead letter ${resent.deadLetter} deleted.`;

@@ -103,16 +103,4 @@ test('a result cannot send control sequences to the terminal', () =>
     }
   }));
 
-test('below feature level 4, queue work --results stops with upgrade_needed and costs no attempt', () =>
-  withCommands(
-    async ({ run }) => {
-      await run('queue create jobs');
-      await run('queue send jobs hello');
-      const { exitCode, err } = await run('queue work jobs --results --count 1 -- cat');
-      assert.equal([exitCode, err.includes('(upgrade_needed)')], [6, true]);
-      assert.is((await run('queue receive jobs')).rows[0].attempt, 1);
-    },
-    { maxFeatureLevel: 3 },
-  ));
-
 test.run();

@@ -65,12 +65,6 @@ test('an empty prefix, a prefix beside an id, and a queue without unique jobs ar
     assert.equal(await statesOf(queue, 'a'), ['ready']);
   }));
 
-test('a cluster with an older node refuses a prefix', () =>
-  withQueue(
-    async ({ queue }) => assert.is(await codeOf(queue.cancelPrefix('a')), 'upgrade_needed'),
-    { maxFeatureLevel: 9 },
-  ));
-
 test('the command asks with a count and examples, and needs --yes without a terminal', () =>
   withQueue(async ({ run, queue }) => {
     await queue.send(jobs('a/1', 'a/2', 'a/3', 'a/4'));

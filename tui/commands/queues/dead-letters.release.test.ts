@@ -100,15 +100,6 @@ test('a missing target and a cycle are refused, and an empty text removes the op
     await ok(run, 'queue update a --dead-to c');
   }));
 
-test('the option needs feature level 5', () =>
-  withCommands(
-    async ({ run }) => {
-      await ok(run, 'queue create dlq');
-      await refused(run, 'queue create q --dead-to dlq', /upgrade_needed/);
-    },
-    { maxFeatureLevel: 4 },
-  ));
-
 test('moving needs the permissions of the user who set the option and of the owner, and stops with them', () =>
   withCommands(async ({ run }) => {
     await ok(run, 'queue create q --private yes');
@@ -220,24 +211,16 @@ test('message status takes a UUID, and says where a dead letter has moved', () =
     assert.match(out, `moved to the queue dlq as ${copy.id}`);
   }));
 
-for (const [maxFeatureLevel, what, count] of [
-  [5, 'recognises the copy that release 0.2.0 made of a message', 1],
-  [6, 'is not misled by the copy of a lost message with the same id', 2],
-] as const) {
-  test(`queue move ${what}`, () =>
-    withCommands(
-      async ({ run }) => {
-        for (const name of ['from', 'to']) {
-          await ok(run, `queue create ${name}`);
-        }
-        const [{ id }] = await ok(run, 'queue send from 1');
-        await ok(run, `queue send to 1 --dedup-id moved-${id}`);
-        await ok(run, 'queue move from to');
-        assert.is((await countsOf(run, 'to')).ready, count);
-      },
-      { maxFeatureLevel },
-    ));
-}
+test('queue move is not misled by the copy of a lost message with the same id', () =>
+  withCommands(async ({ run }) => {
+    for (const name of ['from', 'to']) {
+      await ok(run, `queue create ${name}`);
+    }
+    const [{ id }] = await ok(run, 'queue send from 1');
+    await ok(run, `queue send to 1 --dedup-id moved-${id}`);
+    await ok(run, 'queue move from to');
+    assert.is((await countsOf(run, 'to')).ready, 2);
+  }));
 
 test('queue move takes more bytes than fit one request, and two at once make no duplicate', () =>
   withCommands(async ({ run }) => {

@@ -180,25 +180,6 @@ test("raising a subscription's time to live saves messages with their own, also 
     assert.is(await hoursLeft(), 24);
   }));
 
-test('below feature level 8, a correction takes two steps, and is refused if it would drop another message', () =>
-  withCommands(
-    async ({ run }) => {
-      await run('queue create q --max-length 2 --overflow drop-oldest');
-      const [{ id }] = (await run('queue send q 1')).rows;
-      const [corrected] = (await run(`queue resend q ${id} 10 --waiting`)).rows;
-      await run('queue send q 2');
-      assert.match(
-        (await run(`queue resend q ${corrected.id} 11 --waiting`)).err,
-        'would drop another message',
-      );
-      assert.equal(
-        (await run('queue browse q')).rows.map(({ payload }) => payload),
-        [10, 2],
-      );
-    },
-    { maxFeatureLevel: 7 },
-  ));
-
 test('onDead is called once for each confirmed dead letter, and not for a retry or a stop', () =>
   withCommands(async ({ run }) => {
     await run('queue create q --max-attempts 2 --retry-delay 1ms');

@@ -1,11 +1,10 @@
 import type { CallOptions, Chasqui, Delivery } from '../../client/client.ts';
-import { ChasquiError } from '../../client/internal.ts';
+import { errorOfItem } from '../../client/internal.ts';
 import { countText } from '../../text/number-text.ts';
 import { defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { integer, one } from '../option.ts';
 import { text } from '../print/output-view.ts';
-import { MessageCopier } from './message-copier.ts';
 
 interface Moved {
   readonly from: string;
@@ -14,6 +13,14 @@ interface Moved {
   readonly left: number;
   /** The unique jobs among the moved messages that did not get their dedup ids back. */
   readonly withoutId?: number;
+}
+
+/** The outcome of one copy. It is neither stored nor failed if its original has ended meanwhile. */
+interface CopyOutcome {
+  readonly lease: string;
+  readonly isStored: boolean;
+  readonly withoutId?: boolean | undefined;
+  readonly error?: unknown;
 }
 
 function movedText({ moved, left, withoutId }: Moved): string {
@@ -43,21 +50,21 @@ export const move = defineCommand({
       throw usageError('Name two different queues.');
     }
 
-    const chasqui = await client();
-    const { queues } = chasqui;
-    const copier = new MessageCopier(chasqui, { from, to }, call);
+    const { queues } = await client();
     // Messages that die again may come back meanwhile, so the end is fixed now.
     const total = Math.min(count, (await queues.info(from, call)).counts.ready);
 
     let moved = 0;
     let withoutId = 0;
     while (moved < total) {
-      const batch = await receiveReady(chasqui, from, Math.min(100, total - moved), call);
+      const max = Math.min(100, total - moved);
+      const request = { max, waitMs: 1_000, leaseMs: 30_000, readyOnly: true };
+      const batch = await queues.messages.receive(from, request, call);
       if (batch.length === 0) {
         break;
       }
 
-      const outcomes = await copier.copy(batch);
+      const outcomes = await copyBatch(queues, { from, to }, batch, call);
       const stored = outcomes.filter(({ isStored }) => isStored);
       const others = outcomes.filter(({ isStored }) => !isStored);
       await queues.messages.settle(from, {
@@ -80,20 +87,26 @@ export const move = defineCommand({
   },
 });
 
-/** Leases ready messages. A node before 0.7.0 refuses `readyOnly`, and is asked without it. */
-async function receiveReady(
-  { queues }: Chasqui,
-  from: string,
-  max: number,
+/** Stores a copy of each message. Returns one outcome for each, and never rejects. */
+async function copyBatch(
+  queues: Chasqui['queues'],
+  { from, to }: Pick<Moved, 'from' | 'to'>,
+  batch: readonly Delivery[],
   call: CallOptions,
-): Promise<Delivery[]> {
-  const request = { max, waitMs: 1_000, leaseMs: 30_000 };
+): Promise<CopyOutcome[]> {
   try {
-    return await queues.messages.receive(from, { ...request, readyOnly: true }, call);
+    const results = await queues.copyMessages(from, { to, ids: batch.map(({ id }) => id) }, call);
+
+    return results.map((result, at) => {
+      const { lease } = batch[at]!;
+      if (!('error' in result)) {
+        return { lease, isStored: true, withoutId: result.withoutId };
+      }
+      const hasEnded = result.error.code === 'message_gone';
+      const error = hasEnded ? undefined : errorOfItem(result.error, `queue ${to}`);
+      return { lease, isStored: false, error };
+    });
   } catch (error) {
-    if (error instanceof ChasquiError && error.code === 'invalid_request') {
-      return queues.messages.receive(from, request, call);
-    }
-    throw error;
+    return batch.map(({ lease }) => ({ lease, isStored: false, error }));
   }
 }

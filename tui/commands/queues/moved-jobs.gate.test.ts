@@ -247,20 +247,6 @@ test('a copy needs permission for both queues, and takes no message of a third o
     { partitions: 1 },
   ));
 
-test('below feature level 11, a dead letter moves back as it did in 0.7.0', () =>
-  withQueues(
-    async (rig) => {
-      await sendAsBob({ ...job, headers: { a: '1' } });
-      await rig.kill('q');
-      await rig.run('queue move dlq q');
-
-      const [back] = (await rig.run('queue browse q')).rows;
-      assert.match(back.dedupId, /^moved-/);
-      assert.equal(back.headers, { a: '1' });
-    },
-    { maxFeatureLevel: 10 },
-  ));
-
 test('redrive and resend warn before they repeat a job whose id was since acked and kept', () =>
   withQueues(async ({ run, ana }) => {
     await run('queue create own --dedup-until end --keep-acked-ids');

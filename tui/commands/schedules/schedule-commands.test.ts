@@ -106,18 +106,6 @@ test('a worker gets the messages of a schedule that the SDK created, and a list 
     );
   }));
 
-test('below feature level 4, a schedule is refused with upgrade_needed', () =>
-  withCommands(
-    async ({ run }) => {
-      await run('queue create q');
-      assert.match(
-        (await run('schedule create s --queue q --every 1h 1 --json')).err,
-        'upgrade_needed',
-      );
-    },
-    { maxFeatureLevel: 3 },
-  ));
-
 test('definitions restart a schedule whose token has ended, or whose queue they create', () =>
   withCommands(async ({ run }) => {
     const schedules = [{ name: 's', queue: 'q', cron: '@yearly', message: { payload: 1 } }];

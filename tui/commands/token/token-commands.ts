@@ -2,7 +2,6 @@ import { permissionsText } from '../../../proto/access-table.ts';
 import { limits } from '../../../proto/limits.ts';
 import { tokenIdIn } from '../../../proto/shared/text/access-key-id.ts';
 import type { NewServiceToken, ServiceToken } from '../../client/client.ts';
-import { hasErrorCode } from '../../operations/has-error-code.ts';
 import { omitUndefined } from '../../operations/omit-undefined.ts';
 import { secretText } from '../../text/token-secret-text.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
@@ -62,15 +61,7 @@ const notFound = (word: string, user?: string) =>
 /** Lists the tokens of `user`, or else your own. */
 async function listTokens(user: string | undefined, { client, call }: CommandContext) {
   const { tokens } = await client();
-  if (user === undefined) {
-    return tokens.list(call);
-  }
-
-  return tokens.listOf(user, call).catch((error: unknown) => {
-    throw hasErrorCode(error, 'route_not_found')
-      ? new CommandError('upgrade_needed', 'The node is too old to list the tokens of a user.')
-      : error;
-  });
+  return user === undefined ? tokens.list(call) : tokens.listOf(user, call);
 }
 
 const noOwnTokens = 'You have no tokens; chasqui token create makes one.';

@@ -1,23 +1,8 @@
-import type { CallOptions, Chasqui, TopicDeletion } from '../../client/client.ts';
-import { hasErrorCode } from '../../operations/has-error-code.ts';
+import type { TopicDeletion } from '../../client/client.ts';
 import { countText } from '../../text/number-text.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import type { RemovalPlan } from '../resource-commands.ts';
-
-/** Fetches the preview of a topic's deletion. Undefined if the node is too old to give one. */
-export function previewDeletion(
-  { topics }: Chasqui,
-  name: string,
-  call: CallOptions,
-): Promise<TopicDeletion | undefined> {
-  return topics.previewRemove(name, call).catch((error: unknown) => {
-    if (hasErrorCode(error, 'route_not_found')) {
-      return undefined;
-    }
-    throw error;
-  });
-}
 
 /** Counts the subscriptions that `topic rm` would delete, and limits the deletion to them. */
 export async function planDeletion(
@@ -25,9 +10,9 @@ export async function planDeletion(
   { withSubscriptions }: Readonly<Record<string, unknown>>,
   { client, call }: CommandContext,
 ): Promise<RemovalPlan | undefined> {
-  const preview = await previewDeletion(await client(), name, call);
+  const preview = await (await client()).topics.previewRemove(name, call);
   // Without the option, the node refuses to delete a topic that is in use.
-  if (preview === undefined || (preview.isInUse && !withSubscriptions)) {
+  if (preview.isInUse && !withSubscriptions) {
     return undefined;
   }
   if (preview.refusal !== undefined) {

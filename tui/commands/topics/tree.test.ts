@@ -15,12 +15,4 @@ test('topic tree shows the latest values, and topic clear removes a retained one
     assert.match(await tree(), /VALUE.*\nhome\/lamp .* 2\n$/);
   }));
 
-test('the address tree waits until every node can respond for it', () =>
-  withCommands(
-    async ({ run }) => assert.match((await run('topic tree --json')).err, 'upgrade_needed'),
-    {
-      maxFeatureLevel: 4,
-    },
-  ));
-
 test.run();

@@ -43,7 +43,7 @@ export async function saveLocalContext(
   const logIn = async () => {
     await store.save(name, {
       ...connection,
-      refreshToken: await readAdminToken(data, context.signal),
+      refreshToken: await readAdminToken(data),
     });
     return (await worksAsAdmin(name, context)) || undefined;
   };
@@ -143,26 +143,16 @@ async function worksAsAdmin(name: string, { call }: CommandContext): Promise<boo
   }
 }
 
-/**
- * Reads the admin token. Polls, because a node of an older release writes the file after it becomes
- * ready.
- */
-async function readAdminToken(data: string, signal: AbortSignal): Promise<string> {
+/** Reads the admin token, which a node writes before it becomes ready. */
+async function readAdminToken(data: string): Promise<string> {
   const file = adminTokenFile(data);
-  const read = async (): Promise<string | undefined> => {
-    try {
-      return (await readFile(file, 'utf8')).trim();
-    } catch (error) {
-      throwIfAccessDenied(error, data);
-      return undefined;
-    }
-  };
-  const token = await pollUntil(read, { deadlineMs: tokenMs, signal });
-  if (token !== undefined) {
-    return token;
+  try {
+    return (await readFile(file, 'utf8')).trim();
+  } catch (error) {
+    throwIfAccessDenied(error, data);
+    throw new CommandError(
+      'unauthenticated',
+      `The node keeps no session for you in ${file}: it was started without --local-admin, or by someone else. Use chasqui login, or stop the node and start it with chasqui up.`,
+    );
   }
-  throw new CommandError(
-    'unauthenticated',
-    `The node keeps no session for you in ${file}: it was started without --local-admin, or by someone else. Use chasqui login, or stop the node and start it with chasqui up.`,
-  );
 }

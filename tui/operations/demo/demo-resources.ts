@@ -60,10 +60,7 @@ const resources: readonly DemoResource[] = [
   subscription('demo.alarms', 'demo.sensors/+/alarm'),
 ];
 
-/**
- * Creates the missing demo resources and returns them. Skips a resource if the broker is too old
- * for it.
- */
+/** Creates the missing demo resources and returns them. */
 export async function createDemoResources(
   client: Chasqui,
   call: CallOptions,
@@ -73,19 +70,13 @@ export async function createDemoResources(
     const [kind, name, make] = resource;
     const found =
       kind === 'schedules' ? client.schedules.get(name, call) : client[kind].info(name, call);
-    try {
-      await found.catch(async (error: unknown) => {
-        if (!isMissingResource(error)) {
-          throw error;
-        }
-        await make(client, call);
-        made.push(resource);
-      });
-    } catch (error) {
-      if (!hasErrorCode(error, 'upgrade_needed') && !hasErrorCode(error, 'route_not_found')) {
+    await found.catch(async (error: unknown) => {
+      if (!isMissingResource(error)) {
         throw error;
       }
-    }
+      await make(client, call);
+      made.push(resource);
+    });
   }
   return made;
 }

@@ -143,9 +143,9 @@ test('one thing goes wrong at a time, and the demo itself repairs what the user 
   }
 });
 
-test('a broker that cannot postpone gets no flood, and the scenario goes on', async () => {
+test('a chapter whose queue was deleted is left out, and the scenario goes on', async () => {
   const { troubles } = await runDemo(22, (_, queue) => {
-    queue('demo.thumbnails').browse = () => Promise.reject(new ChasquiError('upgrade_needed'));
+    queue('demo.thumbnails').info = () => Promise.reject(new ChasquiError('queue_not_found'));
   });
   assert.equal(troubles, ['', 'demo.orders']);
 });

@@ -28,7 +28,7 @@ export async function ineffectiveTermsText(
   call: CallOptions,
 ): Promise<string | undefined> {
   const count: Count = async (terms, enough = Number.POSITIVE_INFINITY) => {
-    const read = messages.idReader(name, { state, search: terms.join(' ') }, call);
+    const read = messages.matches.idReader(name, { state, search: terms.join(' ') }, call);
     let found = 0;
     for await (const { ids } of matchPages(read)) {
       found += ids.length;

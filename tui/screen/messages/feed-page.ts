@@ -138,8 +138,7 @@ class Feed implements Page {
       pauseMs: 100,
       onOpen: () => {
         this.#openedAt = connection.now();
-        // The latest messages are optional: an older node has none, and the topic may not exist
-        // yet.
+        // The latest messages are optional, because the topic may not exist yet.
         this.#showLatest(source).catch(() => {});
         redraw();
       },

@@ -213,8 +213,8 @@ export class GroupBrowser {
   }
 
   /**
-   * The counts of the tabs, in their order. A node of an older version does not count retrying
-   * messages. The tab `postponed` exists only while it has messages or is open.
+   * The counts of the tabs, in their order. The tab `postponed` exists only while it has messages or
+   * is open.
    */
   get #counts(): Counts {
     const { selected } = this.#parent;

@@ -68,7 +68,7 @@ export function historyLines(
   const unseen = hiddenText({ subscription: hidden });
   const receivers = [deliveries ?? [], unseen || [], clients ?? []].flat();
   if (receivers.length === 0) {
-    lines.push(...hangingIndent([end], deliveries && clients ? nobodyText(hidden) : '…', width));
+    lines.push(...hangingIndent([end], deliveries && clients ? nobodyText : '…', width));
   }
   const linesOf = (receiver: Delivery | string): Line[] => {
     const [branch, stem] =
@@ -117,10 +117,7 @@ function eventLines(
     : lines;
 }
 
-/**
- * The MQTT clients that get the messages of an address, or of `TOPIC/#`. An older node responds
- * with an `error`.
- */
+/** The MQTT clients that get the messages of an address, or of `TOPIC/#`. */
 export function mqttReceivers(screen: Screen, receives: string, limit: number) {
   const fetch = (call: PollCall) =>
     screen.client.clients.list({ receives, limit, part: 'first' }, call);
@@ -187,11 +184,8 @@ function readLatest(screen: Screen, { id, address }: ShownMessage) {
   };
 }
 
-/** Says that a message has no receiver. An older node does not count the `hidden` subscriptions. */
-function nobodyText(hidden: number | undefined): string {
-  const subscription = hidden === undefined ? 'subscription that you can see' : 'subscription';
-  return `no ${subscription} got it, and no MQTT client that you can see subscribes to it now`;
-}
+const nobodyText =
+  'no subscription got it, and no MQTT client that you can see subscribes to it now';
 
 const resultLengthMax = 1_000;
 

@@ -75,13 +75,12 @@ test('a topic and the life of its message list MQTT clients, and a payload witho
     assert.match(await ui.until(/MQTT client ana\/panel: filter home\/#, QoS 1/), 'shown as JSON');
   }));
 
-test('on a node without the address tree, the view opens with the clients', () =>
+test('a view asks for an upgrade if the node lacks its route', () =>
   withHome(async ({ screen: { client } }) => {
     const error = new ChasquiError('route_not_found');
     using _ = replace(client.topics, 'addresses', () => Promise.reject(error));
     await using ui = new TestScreen(client, { view: 'clients' });
-    await ui.until(/\[clients\].*panel/s);
-    assert.match(await ui.press('<tab>'), 'This node runs an older version');
+    await ui.until(/This node runs an older version/);
   }));
 
 test(': finds an address in a closed branch, and an MQTT client', () =>

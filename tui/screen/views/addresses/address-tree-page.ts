@@ -1,7 +1,6 @@
 import { limits } from '../../../../proto/limits.ts';
 import { topicOfName } from '../../../../proto/shared/text/topics/mqtt-names.ts';
 import type { AddressesQuery, AddressPage, AddressRow } from '../../../client/client.ts';
-import { hasErrorCode } from '../../../operations/has-error-code.ts';
 import { shortDurationText, slowRateText, thousandsText } from '../../../text/number-text.ts';
 import { incompleteText } from '../../../text/routing-text.ts';
 import type { PollCall } from '../../data-poller.ts';
@@ -162,8 +161,7 @@ export class AddressTreePage implements Page {
   #showsBytes = false;
   #earlier: readonly AddressRow[] | undefined;
 
-  /** `onOldNode` is called if the node cannot list addresses. */
-  constructor(screen: Screen, title: () => Line, onOldNode: () => void) {
+  constructor(screen: Screen, title: () => Line) {
     this.#screen = screen;
     this.list = new List(screen, {
       title: () => [
@@ -183,14 +181,7 @@ export class AddressTreePage implements Page {
           values: rhythmMessages,
           ...(typeof at === 'string' ? { part: at } : at),
         };
-        const response = await screen.client.topics
-          .addresses(query, call)
-          .catch((error: unknown) => {
-            if (hasErrorCode(error, 'route_not_found') || hasErrorCode(error, 'upgrade_needed')) {
-              onOldNode();
-            }
-            throw error;
-          });
+        const response = await screen.client.topics.addresses(query, call);
         this.#earlier = this.response?.rows;
         this.response = response;
         return { ...response, items: response.rows };

@@ -49,7 +49,7 @@ function clientCommands(screen: Screen, search: string): ScreenAction[] {
  * Two tabs: the address tree and the clients. A short tree leaves its spare rows to the clients.
  */
 function mqttPage(screen: Screen): Page {
-  let tab: 'addresses' | 'clients' | undefined;
+  let tab: 'addresses' | 'clients' = 'addresses';
   /** The client that another view has led to. It keeps a row even if the broker lists none. */
   let wanted: string | undefined;
   const show = (chosen: typeof tab) => () => {
@@ -66,10 +66,7 @@ function mqttPage(screen: Screen): Page {
         show(each),
       );
     });
-  // On an older node, the view opens with the clients.
-  const tree: AddressTreePage = new AddressTreePage(screen, tabs('addresses'), () => {
-    tab ??= 'clients';
-  });
+  const tree: AddressTreePage = new AddressTreePage(screen, tabs('addresses'));
   const list = clientList(screen, tabs('clients'), () => wanted);
   const clients = detailsPage(screen, { list, details: clientDetails, actions: clientActions });
   const title = () => [span('MQTT clients', 'title'), span('  Tab opens them', 'muted')];

@@ -68,10 +68,7 @@ export function readChart(
       : screen.client.history(query, call);
     return asked.then(
       (next) => withEarlier(next, value),
-      (error: unknown) =>
-        hasErrorCode(error, 'route_not_found') || hasErrorCode(error, 'forbidden')
-          ? null
-          : Promise.reject(error),
+      (error: unknown) => (hasErrorCode(error, 'forbidden') ? null : Promise.reject(error)),
     );
   };
   const { value } = screen.read(key, fetch, {

@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { withMqttNode } from '../../../../broker/test/mqtt/mqtt-node.ts';
 import { connect } from '../../../client/client.ts';
-import { TestScreen, withScreen } from '../../test/with-screen.ts';
+import { TestScreen } from '../../test/with-screen.ts';
 
 test("a topic's owner sees the number of other users' subscriptions and MQTT clients, but no name", () =>
   withMqttNode({ store: 'memory:' }, async (node) => {
@@ -43,17 +43,6 @@ test("a topic's owner sees the number of other users' subscriptions and MQTT cli
     await leo.topics.create({ name: 'own', private: true });
     const { topics } = await leo.topics.list({ part: 'first', prefix: 'own' });
     assert.is(topics[0]!.hiddenSubscriptions, 0);
-  }));
-
-test('with an older node, the screen does not claim that there are no subscriptions', () =>
-  withScreen({ view: 'topics' }, async (ui, client) => {
-    const topic = await client.topics.create({ name: 'news' });
-    client.topics.list = async () => ({ topics: [topic], start: 0, total: 1 });
-    client.subscriptions.list = async () => ({ subscriptions: [], start: 0, total: 0 });
-
-    await ui.press('<ctrl-r>');
-    await ui.until(/news +· +· +\? .*No subscriptions or MQTT clients that you may/s);
-    assert.match(await ui.press('3'), 'No subscriptions that you may see.');
   }));
 
 test.run();

@@ -200,18 +200,12 @@ function readersOf(screen: Screen, { name, options }: Topic): Reader[] | undefin
   return value && keys.flatMap((key) => value.get(key) ?? []);
 }
 
-/** Counts all subscriptions of a topic. An older node does not say how many are hidden. */
+/** Counts all subscriptions of a topic, also the hidden ones. */
 function readerCount(
-  { hiddenSubscriptions }: Topic,
+  { hiddenSubscriptions = 0 }: Topic,
   readers: readonly Reader[] | undefined,
 ): string {
-  if (readers === undefined) {
-    return '';
-  }
-  if (hiddenSubscriptions === undefined) {
-    return readers.length === 0 ? '?' : `${countCell(readers.length)}+`;
-  }
-  return countCell(readers.length + hiddenSubscriptions);
+  return readers === undefined ? '' : countCell(readers.length + hiddenSubscriptions);
 }
 
 /** Says where the messages of a topic go. */
@@ -233,7 +227,7 @@ function receiversText(
   }
 
   const kinds = mqtt.error ? 'subscriptions' : 'subscriptions or MQTT clients';
-  const isCounted = hiddenSubscriptions !== undefined && mqtt.hidden !== undefined;
+  const isCounted = mqtt.hidden !== undefined;
   return `No ${kinds}${isCounted ? '' : ' that you may see'}. S subscribes.`;
 }
 

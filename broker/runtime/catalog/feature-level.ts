@@ -112,13 +112,14 @@ export class FeatureLevel {
       return true;
     }
 
-    for (const [node, offer] of running) {
-      if (offer !== undefined && offer < minFeatureLevel) {
-        throw new StorageError(
-          'invalid',
-          `This release needs feature level ${minFeatureLevel}, but ${node} pins the cluster at level ${offer}. Restart ${node} without --max-feature-level and CHASQUI_NODE_MAX_FEATURE_LEVEL, and then start this node.`,
-        );
-      }
+    const pinned = [...running]
+      .filter(([, offer = minFeatureLevel]) => offer < minFeatureLevel)
+      .map(([node]) => node);
+    if (pinned.length > 0) {
+      throw new StorageError(
+        'invalid',
+        `This release needs feature level ${minFeatureLevel}, but a pin on ${pinned.join(', ')} keeps the cluster at level ${this.current}. Remove --max-feature-level or CHASQUI_NODE_MAX_FEATURE_LEVEL there, restart one node at a time, and then start this node.`,
+      );
     }
 
     // A node that has not responded may have a pin, and the rise cannot be undone.

@@ -54,10 +54,13 @@ test('a starting node exits and names a running peer that is older than 0.9.0', 
   await cluster.until(() => cluster.simulation.isServing());
 });
 
-test('a starting node exits and names a running peer that pins level 10', async () => {
+test('a starting node exits and names the running peers that pin level 10', async () => {
   const cluster = await pinnedCluster();
   restart(cluster.node('n3'), { maxFeatureLevel: undefined });
-  assert.match(await refusalOf(cluster, cluster.node('n3')), 'n1 pins the cluster at level 10');
+  assert.match(
+    await refusalOf(cluster, cluster.node('n3')),
+    'a pin on n1, n2 keeps the cluster at level 10',
+  );
 
   await cluster.pass(10_000);
   await cluster.send();

@@ -141,7 +141,7 @@ function guardListener(
     const closing = new AbortController();
     const context = { ...node, log: node.log.child({ plugin: file }) };
     const logIn = (credentials: Credentials) => openSession(context, credentials, closing.signal);
-    const router = guardRouter(node.router, plugin.contract ?? 1);
+    const router = guardRouter(node.router);
     const create = () => plugin.create(url, { ...context, router, logIn });
     const listener = await callPlugin(
       file,
@@ -163,16 +163,13 @@ function guardListener(
   return { scheme: plugin.scheme, open };
 }
 
-/**
- * Wraps the router so that each call needs an identity from auth. Contract version 1 also allowed a
- * plain `{ user, admin }`.
- */
-function guardRouter<T extends object>(router: T, contract: number): T {
+/** Wraps the router so that each call needs an identity from auth. */
+function guardRouter<T extends object>(router: T): T {
   return new Proxy(router, {
     get(_, name) {
       const member: unknown = Reflect.get(router, name);
       if (typeof member === 'object' && member !== null) {
-        return guardRouter(member, contract);
+        return guardRouter(member);
       }
       if (typeof member !== 'function') {
         return member;
@@ -180,10 +177,8 @@ function guardRouter<T extends object>(router: T, contract: number): T {
       if (name === 'notReadyReason' || name === 'warning') {
         return member.bind(router);
       }
-      return async (actor?: { readonly user?: unknown }, ...args: unknown[]) => {
-        const isAccepted =
-          actor instanceof AuthenticatedUser || (contract === 1 && typeof actor?.user === 'string');
-        if (isAccepted) {
+      return async (actor: unknown, ...args: unknown[]) => {
+        if (actor instanceof AuthenticatedUser) {
           return member.call(router, actor, ...args);
         }
         throw new BrokerError('unauthenticated', {

@@ -93,24 +93,19 @@ test('input that REST refuses is refused with a code, and nothing is stored', ()
     assert.is((await session.get(orders)).counts.accepted, 0);
   }));
 
-test('the router refuses an identity that auth did not make, except under contract version 1', async () => {
-  const madeUp = { user: 'admin', admin: true };
-  await withSession(async (_, { router }) => {
-    assert.is(await refusalOf(() => router.getQueue(madeUp, 'orders')), 'unauthenticated');
-    assert.is(
-      await refusalOf(() => router.queues.purge(madeUp, 'orders', 'all')),
-      'unauthenticated',
-    );
-    assert.is(router.notReadyReason(), undefined);
-  });
-  await withSession(async (_, { router }) => {
-    assert.is((await router.getQueue(madeUp, 'orders')).name, 'orders');
-    assert.is(
-      await refusalOf(() => router.createQueue({ user: 7 } as never, 'q', {})),
-      'unauthenticated',
-    );
-  }, 1);
-});
+for (const contract of [1, 2]) {
+  test(`the router refuses an identity that auth did not make, under contract version ${contract}`, () =>
+    withSession(async (_, { router, auth, token }) => {
+      const madeUp = { user: 'admin', admin: true };
+      assert.is(await refusalOf(() => router.getQueue(madeUp, 'orders')), 'unauthenticated');
+      assert.is(
+        await refusalOf(() => router.queues.purge(madeUp, 'orders', 'all')),
+        'unauthenticated',
+      );
+      assert.is((await router.getQueue(auth.verify(token), 'orders')).name, 'orders');
+      assert.is(router.notReadyReason(), undefined);
+    }, contract));
+}
 
 test('a waiting receive ends when its user is disabled, its session closes or the node stops', () =>
   withSession(async (disabled, { address, adminToken: token, logIn, running }) => {

@@ -33,12 +33,8 @@ import { statfs } from 'node:fs/promises';
 import type { Database as Connection } from 'better-sqlite3';
 import type { DiskFacts } from '../storage-adapter.ts';
 
-/**
- * Blocks are counted in `frsize`, which older Nodes lack. On a shared directory of Docker, `bsize`
- * is far larger.
- */
-const blockBytesOf = ({ bsize, frsize = bsize }: StatsFs): number => frsize;
-const freeBytesOf = (stats: StatsFs): number => stats.bavail * blockBytesOf(stats);
+/** Blocks are counted in `frsize`. On a shared directory of Docker, `bsize` is far larger. */
+const freeBytesOf = (stats: StatsFs): number => stats.bavail * stats.frsize;
 
 export type DiskSize = Pick<DiskFacts, 'totalBytes' | 'freeBytes'>;
 
@@ -49,7 +45,7 @@ export const diskFreeBytes = async (path: string): Promise<number> =>
 /** Measures the size and the free space of the disk that holds a file. */
 export async function measureDisk(path: string): Promise<DiskSize> {
   const stats = await statfs(path);
-  return { totalBytes: stats.blocks * blockBytesOf(stats), freeBytes: freeBytesOf(stats) };
+  return { totalBytes: stats.blocks * stats.frsize, freeBytes: freeBytesOf(stats) };
 }
 
 export const diskFreeBytesSync = (path: string): number => freeBytesOf(statfsSync(path));

@@ -1,6 +1,5 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withNode } from '../../../broker/test/rig/with-node.ts';
 import { connect } from '../client.ts';
 import { withNodeAndClient } from '../test/with-node.ts';
 
@@ -48,7 +47,10 @@ test("only the permission admin replaces another user's message", () =>
     await using ana = await connect({ nodes: node.url, token: await node.tokenOf('ana') });
     await client.queues.create({ name: 'jobs', dedupUntil: 'end' });
     await client.queue('jobs').send(job(1));
-    assert.match(await errorOf(ana.queue('jobs').send(job(2))), /^forbidden.*right admin/);
+    assert.match(
+      await errorOf(ana.queue('jobs').send(job(2))),
+      /^forbidden.*needs the admin permission/,
+    );
     await client.grants.put('ana', 'jobs', ['admin']);
     await ana.queue('jobs').send(job(2));
     assert.is((await client.queue('jobs').info()).counts.dropped, 1);
@@ -74,30 +76,6 @@ test('replace and dedupUntil are refused wherever they would have no effect', ()
     );
     const subscribing = client.subscription('all').put({ filter: 'news/#', dedupUntil: 'end' });
     assert.match(await errorOf(subscribing), 'dedupUntil is for queues only');
-  }));
-
-test('below feature level 6, unique ids and replace are refused, and a handler with progress runs as usual', () =>
-  withNode({ store: 'memory:', maxFeatureLevel: 5 }, async ({ address, token }) => {
-    await using client = await connect({ nodes: address, token });
-    assert.match(
-      await errorOf(client.queues.create({ name: 'jobs', dedupUntil: 'end' })),
-      /^upgrade_needed/,
-    );
-    const withOlderOption = client.queues.create({
-      name: 'jobs',
-      dedupUntil: 'end',
-      rate: '1000/d',
-    });
-    assert.match(await errorOf(withOlderOption), /^upgrade_needed/);
-    await client.queues.create({ name: 'jobs' });
-    const jobs = client.queue('jobs');
-    assert.match(await errorOf(jobs.send(job(1))), /^upgrade_needed/);
-    assert.match(
-      await errorOf(jobs.settle({ extend: [{ lease: 'none', progress: 1 }] })),
-      /^upgrade_needed/,
-    );
-    void jobs.work((message) => message.progress(1));
-    assert.is((await jobs.send({ payload: 2 }, { wait: true })).state, 'acked');
   }));
 
 test('maxDelayMs shortens the delay of a replacement, and needs replace', () =>

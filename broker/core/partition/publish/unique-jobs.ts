@@ -19,9 +19,8 @@ const notUnique: RefusedOutcome = {
 };
 const notOwn: RefusedOutcome = {
   refused: 'forbidden',
-  // Programs written against 0.7.0 match the words "right admin".
   detail:
-    'Another user sent the message with this dedup id. Replacing it needs the right admin permission.',
+    'Another user sent the message with this dedup id. Replacing it needs the admin permission.',
 };
 const tooManyIds: RefusedOutcome = {
   refused: 'limit_reached',

@@ -1,12 +1,10 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { keyReplacementFeatureLevel } from '../../proto/log/feature-level.ts';
 import { accessKeyOf } from './access-keys.ts';
 import { refusalOf, withAuth } from './test/with-auth.ts';
 
 test('every node computes the same key until its token expires, and a log-in session has no key', () =>
   withAuth(async ({ auth, catalog, clock, otherNode }) => {
-    catalog.commitNow({ featureLevelRaised: { level: keyReplacementFeatureLevel } });
     await auth.ensureAdmin('correct horse');
     const admin = auth.verify((await auth.logIn('admin', 'correct horse')).accessToken);
     const wanted = {

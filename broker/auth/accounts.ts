@@ -207,7 +207,7 @@ export class Accounts {
         throw deletedUserError(name);
       }
       if (Object.keys(quotaSettings).some((setting) => setting in settings)) {
-        const quotas = withDefaultRefusal(settings, known, env.catalog.state.featureLevel);
+        const quotas = withDefaultRefusal(settings, known);
         await env.catalog.append({ userDefined: { id, name, quotas } });
       }
       const user = env.catalog.state.user(name)!;

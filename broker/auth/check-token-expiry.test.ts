@@ -1,14 +1,12 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../proto/limits.ts';
-import { keyReplacementFeatureLevel } from '../../proto/log/feature-level.ts';
 import { refusalOf, withAuth } from './test/with-auth.ts';
 
 const wanted = { name: 'app', pattern: '*', rights: ['consume'], lifetimeMs: 60_000 } as const;
 
 test('every kind of token gets a retryable error while the clocks disagree on its expiry, and works again afterwards', () =>
-  withAuth(async ({ auth, catalog, clock }) => {
-    catalog.commitNow({ featureLevelRaised: { level: keyReplacementFeatureLevel } });
+  withAuth(async ({ auth, clock }) => {
     await auth.ensureAdmin('correct horse');
     const { accessToken, refreshToken } = await auth.logIn('admin', 'correct horse');
     const admin = auth.verify(accessToken);

@@ -65,7 +65,7 @@ test('the password of a device that has left is not hashed', () =>
   }));
 
 test('a short token works at once on another node and for REST, only with its secret, until it expires', () =>
-  withAna(async ({ auth, catalog, laggingNode, clock }) => {
+  withAna(async ({ auth, laggingNode, clock }) => {
     const other = laggingNode().auth;
     const identity = auth.verify((await auth.logIn('ana', correct)).accessToken);
     const request = {
@@ -75,11 +75,6 @@ test('a short token works at once on another node and for REST, only with its se
       lifetimeMs: 60_000,
       short: true,
     } as const;
-    assert.is(
-      await refusalOf(() => auth.serviceTokens.create(identity, request)),
-      'upgrade_needed',
-    );
-    catalog.commitNow({ featureLevelRaised: { level: 3 } });
     const { token } = await auth.serviceTokens.create(identity, request);
     assert.is((await logIn(other, token)).user, 'ana');
     assert.is(auth.verify(token).scope?.pattern, 'home');

@@ -1,6 +1,5 @@
 import type { AccessExplanation, AccessQuery } from '../../proto/http/grants-and-tokens.ts';
 import { limits } from '../../proto/limits.ts';
-import { teamsFeatureLevel } from '../../proto/log/feature-level.ts';
 import {
   everyUser,
   grantPatternProblem,
@@ -98,7 +97,7 @@ export class Grants {
     if (named && named !== by.user && !isAdmin) {
       throw forbiddenError(by, 'manageGrants');
     }
-    const bound = named || (!isAdmin && state.featureLevel >= teamsFeatureLevel && by.user);
+    const bound = named || (!isAdmin && by.user);
     const grant = { user, pattern, rights, createdAt: clock.now(), ...(bound && { owner: bound }) };
     if (state.grants.get(grantName(user, pattern, grant.owner)) === undefined) {
       mustBeBelowLimits(state, grant);

@@ -1,5 +1,4 @@
 import type { RemovedUser } from '../../proto/http/users.ts';
-import { userRemovalFeatureLevel } from '../../proto/log/feature-level.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { DefinitionRecord, UserRecord } from '../core/catalog/catalog-record.ts';
 import type { CatalogState } from '../core/catalog/catalog-state.ts';
@@ -44,10 +43,6 @@ export async function removeUser(
   const { state } = catalog;
   const { id, name } = user;
   mustOwnNothing(env, name);
-  // The append would refuse this too, but only after the MQTT sessions have ended.
-  if (state.featureLevel < userRemovalFeatureLevel) {
-    throw new BrokerError('upgrade_needed');
-  }
   const depending = definitionsDependingOn(state, name);
   const clients = clientsOf(state, name);
   const ended = {

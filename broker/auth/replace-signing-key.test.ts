@@ -1,6 +1,7 @@
+import { mock } from 'node:test';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { keyReplacementFeatureLevel } from '../../proto/log/feature-level.ts';
+import type { IEntry } from '../../proto/log/protobuf-types.ts';
 import { AccessTokens } from './access-tokens.ts';
 import { passwordFingerprintOf, unrecordedSessionId } from './live-sessions.ts';
 import { type AuthRig, refusal, refusalOf, withAuth } from './test/with-auth.ts';
@@ -24,10 +25,13 @@ async function populate({ auth, catalog }: AuthRig) {
       rights: ['consume'],
       lifetimeMs: 600_000,
     });
-  catalog.commitNow({ featureLevelRaised: { level: keyReplacementFeatureLevel - 1 } });
+  const append = catalog.append.bind(catalog);
+  const withoutForm = mock.method(catalog, 'append', ({ sessionDefined }: IEntry) =>
+    append({ sessionDefined: { ...sessionDefined, form: null } }),
+  );
   const olderSigned = await create('older-signed', false);
   const olderShort = await create('older-short', true);
-  catalog.commitNow({ featureLevelRaised: { level: keyReplacementFeatureLevel } });
+  withoutForm.mock.restore();
   const signed = await create('signed', false);
   const short = await create('short', true);
   return { session, admin, create, olderSigned, olderShort, signed, short };

@@ -1,9 +1,4 @@
 import { limits } from '../../proto/limits.ts';
-import {
-  keyReplacementFeatureLevel,
-  mqttFeatureLevel,
-  sqsFormFeatureLevel,
-} from '../../proto/log/feature-level.ts';
 import { accessKeyIdOf, tokenIdIn } from '../../proto/shared/text/access-key-id.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { type AccessGrant, requireAllowed } from '../core/catalog/access/authorize.ts';
@@ -57,14 +52,6 @@ export class ServiceTokens {
         'A short token outlives the signing key, and an SQS key does not. Create two tokens.';
       throw new BrokerError('invalid_options', { detail });
     }
-    if (request.sqs && env.catalog.state.featureLevel < keyReplacementFeatureLevel) {
-      const detail = `SQS keys need feature level ${keyReplacementFeatureLevel}. Upgrade every node.`;
-      throw new BrokerError('upgrade_needed', { detail });
-    }
-    if (request.short && env.catalog.state.featureLevel < mqttFeatureLevel) {
-      const detail = `Short tokens need feature level ${mqttFeatureLevel}. Upgrade every node, or create an ordinary token.`;
-      throw new BrokerError('upgrade_needed', { detail });
-    }
     return perUser.run(by.user, async () => {
       if (this.list(by).length >= limits.serviceTokensPerUserMax) {
         const detail = `A user has at most ${limits.serviceTokensPerUserMax} tokens (serviceTokensPerUserMax).`;
@@ -77,12 +64,10 @@ export class ServiceTokens {
       const secret = randomText(env, 16);
       const session = { id, user: by.user, refreshHash: hashSecret(secret), rotatedAt: createdAt };
       const scope = { pattern, rights: [...rights] };
-      const storesForm = env.catalog.state.featureLevel >= keyReplacementFeatureLevel;
-      const signed =
-        request.sqs && env.catalog.state.featureLevel >= sqsFormFeatureLevel ? 'sqs' : 'signed';
-      const form = storesForm && { form: request.short ? 'short' : signed };
+      const signedForm = request.sqs ? 'sqs' : 'signed';
+      const form = request.short ? 'short' : signedForm;
       await env.catalog.append({
-        sessionDefined: { ...session, createdAt, expiresAt, name, scope, ...form },
+        sessionDefined: { ...session, createdAt, expiresAt, name, scope, form },
       });
       // A caller with the old key must not get a token that outlives the replacement.
       if (by.isKeyReplaced) {

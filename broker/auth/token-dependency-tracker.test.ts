@@ -1,6 +1,5 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { keyReplacementFeatureLevel, sqsRulesFeatureLevel } from '../../proto/log/feature-level.ts';
 import { accessKeyOf } from './access-keys.ts';
 import { refusalOf, withAuth } from './test/with-auth.ts';
 
@@ -8,7 +7,6 @@ const dayMs = 24 * 3_600_000;
 
 test('a token is needed for 8 days after a call, also with its SQS key, and while a connection is open', () =>
   withAuth(async ({ auth, catalog, clock }) => {
-    catalog.commitNow({ featureLevelRaised: { level: keyReplacementFeatureLevel } });
     const admin = auth.verify((await auth.openSessionFor(await auth.ensureAdmin())).accessToken);
     const create = (name: string, days = 90) =>
       auth.serviceTokens.create(admin, {
@@ -37,7 +35,6 @@ test('a token is needed for 8 days after a call, also with its SQS key, and whil
 test('the expired key of a RedrivePolicy stays without permissions or warnings, until it is revoked', async () => {
   for (const how of ['removal', 'replacement', 'reset', 'disabling']) {
     await withAuth(async ({ auth, catalog, clock }) => {
-      catalog.commitNow({ featureLevelRaised: { level: sqsRulesFeatureLevel } });
       const logIn = async (name: string) =>
         auth.verify((await auth.openSessionFor(name)).accessToken);
       await auth.register('ana', 'correct horse battery');

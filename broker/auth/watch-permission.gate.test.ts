@@ -1,23 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { connect } from '../../tui/client/client.ts';
-import { rejection } from '../../tui/client/test/rejection.ts';
 import { withBrokerEdge } from '../test/rig/http/with-broker-edge.ts';
-import { withNode } from '../test/rig/with-node.ts';
-
-test('below feature level 4 the permission watch is not stored, and consume gets tickets', () =>
-  withNode({ maxFeatureLevel: 3 }, async ({ address, adminToken }) => {
-    await using admin = await connect({ nodes: address, token: adminToken });
-    await admin.queues.create({ name: 'q' });
-    assert.is((await rejection(admin.grants.put('ana', 'q', ['watch']))).code, 'upgrade_needed');
-    assert.is(
-      (await rejection(admin.tokens.create({ name: 't', rights: ['publish', 'watch'] }))).code,
-      'upgrade_needed',
-    );
-    const { token } = await admin.tokens.create({ name: 't', rights: ['consume'] });
-    await using consumer = await connect({ nodes: address, token });
-    assert.type((await consumer.feedTicket({ queue: 'q' })).ticket, 'string');
-  }));
 
 test('a watch token reads the feeds that its pattern names, and no stored messages', () =>
   withBrokerEdge(async ({ as, call }) => {

@@ -7,7 +7,6 @@ import { waitUntil } from '../test/rig/wait-until.ts';
 import type { TestNode } from '../test/rig/with-node.ts';
 import { otherSecret, secret } from './test/with-target.ts';
 import {
-  allowing,
   causeAppears,
   clientOf,
   codeOf,
@@ -256,12 +255,6 @@ test('the webhooks of a cluster share a limit on their concurrency', () =>
       client.queues.create({ name: `q${n}`, ...hookTo(target), webhookConcurrency: 100 });
     await Promise.all([...Array(100).keys()].map(create));
     assert.is(await codeOf(create(100)), 'limit_reached');
-  }));
-
-test('a webhook needs feature level 4', () =>
-  withWebhookNode(async (scene) => assert.is(await codeOf(fillQueue(scene, 0)), 'upgrade_needed'), {
-    ...allowing,
-    maxFeatureLevel: 3,
   }));
 
 test.run();

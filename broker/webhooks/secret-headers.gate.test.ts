@@ -22,20 +22,17 @@ interface Scene extends CommandRig {
   pushed(): Promise<Record<string, string>>;
 }
 
-const withScene = (body: (scene: Scene) => Promise<void>, settings = {}) =>
+const withScene = (body: (scene: Scene) => Promise<void>) =>
   withTarget((target) =>
-    withCommands(
-      async (rig) => {
-        const pushed = async () => {
-          const count = target.requests.length;
-          await rig.run('queue send q 1');
-          return (await target.received(count + 1))[count]!.headers;
-        };
-        const create = `queue create q --max-attempts 1 --webhook ${target.url} --webhook-secret ${secret}`;
-        await body({ ...rig, target, pushed, create });
-      },
-      { ...allowing, ...settings },
-    ),
+    withCommands(async (rig) => {
+      const pushed = async () => {
+        const count = target.requests.length;
+        await rig.run('queue send q 1');
+        return (await target.received(count + 1))[count]!.headers;
+      };
+      const create = `queue create q --max-attempts 1 --webhook ${target.url} --webhook-secret ${secret}`;
+      await body({ ...rig, target, pushed, create });
+    }, allowing),
   );
 
 test('headers come from options or a file, stay through other changes, and are replaced as a whole', () =>
@@ -106,15 +103,6 @@ test("a refusal's body is shown to the readers of the message, without the heade
     );
     assert.is(await lastError('bob'), undefined);
   }));
-
-test('headers need feature level 5', () =>
-  withScene(
-    async ({ run, create }) => {
-      assert.match((await run(`${create} --webhook-header A=1`)).err, 'upgrade_needed');
-      assert.is((await run(`${create} --webhook-header none`)).exitCode, 0);
-    },
-    { maxFeatureLevel: 4 },
-  ));
 
 test('a form hides the headers, also in its command line', () => {
   const verb = commandForms['queue update'];

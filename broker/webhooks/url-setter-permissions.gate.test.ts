@@ -19,7 +19,7 @@ interface Scene {
 }
 
 /** Runs a test with ana's private queue `q`, whose messages have one attempt. */
-const withScene = (body: (scene: Scene) => Promise<void>, settings = {}) =>
+const withScene = (body: (scene: Scene) => Promise<void>) =>
   withTarget((target) =>
     withCommands(
       async ({ run, directory }) => {
@@ -37,7 +37,7 @@ const withScene = (body: (scene: Scene) => Promise<void>, settings = {}) =>
           hook: `--webhook ${target.url} --webhook-secret ${secret}`,
         });
       },
-      { webhookAllow: ['127.0.0.1'], ...settings },
+      { webhookAllow: ['127.0.0.1'] },
     ),
   );
 
@@ -132,19 +132,6 @@ test('definitions that change the owner keep the webhook working', () =>
     await admin('queue send q 1');
     await assertPushed(scene, 1);
   }));
-
-test('below feature level 5, webhooks and schedules work, and store nothing new', () =>
-  withScene(
-    async (scene) => {
-      const { run, admin, hook } = scene;
-      assert.is((await run(`queue update q ${hook}`)).rows[0].webhookSetBy, undefined);
-      await run('schedule create poll --queue q --cron @yearly 1');
-      assert.match(await admin('user handover ana bob'), /queue q .* goes on/);
-      await admin('schedule run poll');
-      await assertPushed(scene, 1);
-    },
-    { maxFeatureLevel: 4 },
-  ));
 
 test('only a caller who may set the URL sees its path', () =>
   withScene(async ({ run, target, hook }) => {

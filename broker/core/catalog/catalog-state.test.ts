@@ -1,7 +1,6 @@
 import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { levelNeededBy } from '../../../proto/log/feature-level.ts';
 import { Entry, type IEntry } from '../../../proto/log/protobuf-types.ts';
 import { defaultGroupOptions } from '../groups/group-options.ts';
 import { CatalogState } from './catalog-state.ts';
@@ -503,10 +502,9 @@ test('a feature level of a later release stops the state machine, in the log and
   assert.not(isKnownEntry(raised(99)));
 });
 
-test('a new owner needs feature level 2, and survives an update that was written before the change', () => {
+test('a new owner survives an update that was written before the change', () => {
   const state = new CatalogState();
   const changed = { ownerChanged: { id: 1, owner: 'bob' } };
-  assert.is(levelNeededBy(changed), 2);
   state.apply(1, { groupDefined: { name: 'bills', owner: 'ada' } });
   state.apply(2, changed);
   state.apply(3, { groupDefined: { id: 1, name: 'bills', owner: 'ada' } });

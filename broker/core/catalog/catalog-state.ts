@@ -1,5 +1,4 @@
 import { limits } from '../../../proto/limits.ts';
-import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { Entry, type IEntry } from '../../../proto/log/protobuf-types.ts';
 import { firstLevel } from '../../../proto/shared/text/topics/mqtt-names.ts';
 import { assert } from '../assert.ts';
@@ -36,6 +35,12 @@ import { accessRecordsOf, clientsOf, isLastAdmin, userTombstone } from './user-d
  * up cheaply.
  */
 const recentChangesMax = 8_192;
+
+/**
+ * The feature level from which a grant is bound to an owner. The entry that raises a catalog to it
+ * binds the older grants, also in a replay.
+ */
+const boundGrantsLevel = 5;
 
 /**
  * The state of the catalog, computed from its committed entries. This class decides what each entry
@@ -393,7 +398,7 @@ export class CatalogState extends CatalogContents implements StateMachine {
     if (!level || level <= this.featureLevel) {
       return;
     }
-    if (level >= teamsFeatureLevel && this.featureLevel < teamsFeatureLevel) {
+    if (level >= boundGrantsLevel && this.featureLevel < boundGrantsLevel) {
       this.#bindGrants();
     }
     this.#put({ kind: 'feature-level', id: this.featureLevelRecord?.id ?? offset, level });

@@ -1,6 +1,5 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { levelNeededBy, teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { Entry, type IEntry } from '../../../proto/log/protobuf-types.ts';
 import type { Quotas } from '../../../proto/quotas.ts';
 import { payerOf } from './catalog-record.ts';
@@ -53,7 +52,6 @@ test('racing changes of a password and of different quotas keep each other, in a
       ['second', true, { maxBytes: 2 ** 40, maxSchedules: 2 }],
     );
   }
-  assert.is(levelNeededBy(changes[1]!), teamsFeatureLevel);
 });
 
 test('a checkpoint restores the quotas and their use', () => {

@@ -1,6 +1,5 @@
 // The rules of quotas that need only the catalog. broker/router/quotas/ counts stored bytes and
 // connections.
-import { quotaRefusalFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { IEntry } from '../../../proto/log/protobuf-types.ts';
 import {
   type Filler,
@@ -62,15 +61,9 @@ export function changedUser(
  * Completes a change of quotas: a new quota of bytes refuses MQTT 5 messages, unless an admin has
  * chosen otherwise.
  */
-export function withDefaultRefusal(
-  change: QuotaSettings,
-  { quotas }: UserRecord,
-  featureLevel: number,
-): QuotaSettings {
+export function withDefaultRefusal(change: QuotaSettings, { quotas }: UserRecord): QuotaSettings {
   const isNew = change.maxBytes && !quotas?.maxBytes && !quotas?.mqtt5WhenFull;
-  return isNew && featureLevel >= quotaRefusalFeatureLevel
-    ? { mqtt5WhenFull: 'refuse', ...change }
-    : change;
+  return isNew ? { mqtt5WhenFull: 'refuse', ...change } : change;
 }
 
 /** A user as clients see it. */

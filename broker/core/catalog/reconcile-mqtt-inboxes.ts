@@ -1,4 +1,3 @@
-import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { IInboxDefined } from '../../../proto/log/protobuf-types.ts';
 import type { Inbox } from '../mqtt/inbox.ts';
 import { type Inboxes, qos0Rules } from '../mqtt/inboxes.ts';
@@ -19,8 +18,8 @@ export function* inboxDefinitions(
   partition: number,
   since: number,
 ): Generator<IInboxDefined> {
-  const qos0Rule = qos0RuleOf(catalog);
-  const isNewRule = qos0Rule !== qos0Rules.keep && qos0Rule !== inboxes.qos0Rule;
+  const qos0Rule = catalog.settings.dropsAbsentQos0 ? qos0Rules.dropIfAbsent : qos0Rules.dropFirst;
+  const isNewRule = qos0Rule !== inboxes.qos0Rule;
   let hasInboxes = inboxes.bySession.size > 0;
   const recent = isNewRule && hasInboxes ? undefined : catalog.clientChanges.since(since);
   const changed = Array.from<{ readonly id: number }, number>(
@@ -47,13 +46,6 @@ export function* inboxDefinitions(
   if (isNewRule && hasInboxes) {
     yield { qos0Rule };
   }
-}
-
-function qos0RuleOf({ featureLevel, settings }: CatalogState): number {
-  if (featureLevel < teamsFeatureLevel) {
-    return qos0Rules.keep;
-  }
-  return settings.dropsAbsentQos0 ? qos0Rules.dropIfAbsent : qos0Rules.dropFirst;
 }
 
 /**

@@ -22,8 +22,8 @@ const privatePrefix = '$';
 
 /**
  * An extra first level that lets the leading wildcard of the rest of a filter match private topics
- * too. Only the broker adds it: `parseFilter` refuses it. It needs feature level 5. From level 6, a
- * prefix such as `shop.*` may follow it, and matches the private topics whose names begin so.
+ * too. Only the broker adds it: `parseFilter` refuses it. A prefix such as `shop.*` may follow it,
+ * and matches the private topics whose names begin so.
  */
 export const evenPrivate = '$*';
 

@@ -1,4 +1,3 @@
-import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { accessDeniedText } from '../../../proto/shared/text/access-denied-text.ts';
 import { type Actor, may } from '../catalog/access/authorize.ts';
 import { storedActor } from '../catalog/access/resource-access.ts';
@@ -57,8 +56,8 @@ export function queueOfSchedule(
   { id, owner, queue: name, queueId }: ScheduleRecord,
 ) {
   const queue = catalog.queues.get(name);
-  if (queue === undefined || catalog.featureLevel < teamsFeatureLevel) {
-    return queue;
+  if (queue === undefined) {
+    return undefined;
   }
   // An older schedule has no id of its queue. A queue that is newer than the schedule must be its
   // owner's.

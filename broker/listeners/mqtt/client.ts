@@ -15,7 +15,7 @@ import { IncomingPublishes } from './incoming-publishes.ts';
 import type { LiveDelivery } from './live-delivery.ts';
 import { toStored } from './message-conversion.ts';
 import { type MqttContext, revivedError } from './mqtt-context.ts';
-import { heapBytes, mqttLimits, packetBytesOf } from './mqtt-limits.ts';
+import { heapBytes, mqttLimits } from './mqtt-limits.ts';
 import { Outbox } from './outbox.ts';
 import { OutgoingMemory } from './outgoing-memory.ts';
 import { decodePacket } from './packets/decode.ts';
@@ -209,7 +209,7 @@ export class ConnectedClient implements ClientState, ConnectionHandler {
         (properties.sessionExpiry ?? 0) > this.#expirySeconds ? this.#expirySeconds : undefined,
       topicAliasMaximum: mqttLimits.topicAliasMax,
       receiveMaximum: mqttLimits.receiveMaximum,
-      maximumPacketSize: packetBytesOf(this.context.router.mqttTopics.payloadBytesMax),
+      maximumPacketSize: mqttLimits.packetBytesMax,
       assignedClientId: clientId === '' ? id : undefined,
     });
     if (!connection.isClosed) {

@@ -2,14 +2,12 @@ import { limits } from '../../../proto/limits.ts';
 
 const mebibyte = 1024 * 1024;
 
-/** The size of a packet with this payload, and with space for its topic and properties. */
-export const packetBytesOf = (payloadBytes: number): number => payloadBytes + 16 * 1024;
-
 /** The limits of the MQTT listener. Each applies to one connection, unless its name says `node`. */
 export const mqttLimits = {
   nodeConnectionsMax: 100_000,
   connectBytesMax: 64 * 1024,
-  packetBytesMax: packetBytesOf(limits.payloadBytesMax),
+  /** The largest payload, and space for its topic and properties. */
+  packetBytesMax: limits.payloadBytesMax + 16 * 1024,
   /** The time to send CONNECT. The TLS and WebSocket handshakes each get the same time. */
   connectMs: 10_000,
   /** The time from a packet's first byte to its last. */

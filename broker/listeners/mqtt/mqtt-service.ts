@@ -276,12 +276,6 @@ export class MqttService implements ClientHost, LocalConnections {
         `A client id may have ${clientIdBytesMax} bytes.`,
       );
     }
-    if (!this.context.router.mqttTopics.isEnabled) {
-      throw new MqttError(
-        'serverUnavailable',
-        'MQTT starts when every node runs a release that has it, without --max-feature-level.',
-      );
-    }
     if (this.#connections.size > nodeConnectionsMax) {
       throw new MqttError(
         'quotaExceeded',

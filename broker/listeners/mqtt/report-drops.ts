@@ -27,7 +27,7 @@ export function recordDrop(client: ClientState, topic: string, error: MqttError)
   const lacksPermission =
     error.reason === 'notAuthorized' && topic.length <= limits.addressBytesMax && !mayPublish();
   if (!lacksPermission) {
-    const [reason, problem] = describeDrop(shown, error, mqttTopics.payloadBytesMax);
+    const [reason, problem] = describeDrop(shown, error);
     sessions.devices.recordDrop(actor.user, id, problem, { address: topic, reason });
     return;
   }
@@ -40,10 +40,11 @@ export function recordDrop(client: ClientState, topic: string, error: MqttError)
 }
 
 /** The reason and the sentence for a drop that no permission would prevent. */
-function describeDrop(topic: string, error: MqttError, bytesMax: number): [RefusalReason, string] {
+function describeDrop(topic: string, error: MqttError): [RefusalReason, string] {
   const code = error.cause instanceof BrokerError ? error.cause.code : undefined;
   if (code === 'payload_too_large') {
-    return ['size', `A payload for ${topic} is over the limit of ${bytesMax / 2 ** 20} MiB.`];
+    const mebibytes = limits.payloadBytesMax / 2 ** 20;
+    return ['size', `A payload for ${topic} is over the limit of ${mebibytes} MiB.`];
   }
   if (code === 'invalid_address') {
     return ['address', `The topic name ${topic} is not valid.`];

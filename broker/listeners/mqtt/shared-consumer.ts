@@ -280,7 +280,7 @@ export class SharedConsumer implements MessageSupplier {
       );
       return;
     }
-    // Without a delay, a leader of 0.3.0 would offer the message to this member again and again.
+    // Unless the hidden routes have changed, a released message would come back at once.
     const nack = [
       {
         lease,

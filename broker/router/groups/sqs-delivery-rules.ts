@@ -2,7 +2,6 @@
 // and a message without a working RedrivePolicy stays receivable.
 
 import { limits } from '../../../proto/limits.ts';
-import { sqsRulesFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { Entry } from '../../../proto/log/protobuf-types.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
@@ -69,7 +68,7 @@ export class SqsDeliveryRules {
       if (found === 'unstamped') {
         return 'stored';
       }
-      if (found !== 'stored' || !this.#hasRules) {
+      if (found !== 'stored') {
         return found;
       }
       const location = await port.query({ type: 'locate', group, offset });
@@ -101,7 +100,7 @@ export class SqsDeliveryRules {
   async returnLetters(actor: Actor, name: string, kind: GroupKind = 'queue'): Promise<void> {
     const { state, runtime } = this.#catalog;
     const record = this.#catalog.records(kind).get(name);
-    if (record === undefined || !this.#hasRules) {
+    if (record === undefined) {
       return;
     }
     const { deadTo, maxAttempts } = record.options;
@@ -113,10 +112,7 @@ export class SqsDeliveryRules {
     if (!isLimitGone) {
       return;
     }
-    if (!this.#searches.has(record)) {
-      this.#searches.set(record, new Map());
-    }
-    const searches = this.#searches.get(record)!;
+    const searches = this.#searches.getOrInsertComputed(record, () => new Map());
     await this.#catalog.use(actor, 'receive', kind, name, (target) =>
       target.askAll((port) => this.#returnPage(port, target.record.id, actor.user, searches)),
     );
@@ -142,10 +138,6 @@ export class SqsDeliveryRules {
     const delayMs = hasReturned ? 0 : searchDelayMs;
     searches.set(port.partition, { from: page.next ?? 0, resumeAt: runtime.steadyNow + delayMs });
     return hasReturned;
-  }
-
-  get #hasRules(): boolean {
-    return this.#catalog.state.featureLevel >= sqsRulesFeatureLevel;
   }
 }
 

@@ -2,7 +2,6 @@
 // field.
 
 import { limits } from '../../../proto/limits.ts';
-import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { GroupOptions } from '../../../proto/options.ts';
 import { webhookHeadersProblem } from '../../../proto/shared/text/webhook-headers.ts';
 import { BrokerError } from '../../core/broker-error.ts';
@@ -198,7 +197,7 @@ export function withCheckedWebhook<D extends Pick<GroupRecord, 'name' | 'owner' 
   const takesOver =
     patch.webhook || (patch.webhookHeaders && !webhookStopReason(state, record, runtime.now));
   const setsUrl = isNewUrl || (takesOver && maySetWebhook(state, actor, record));
-  if (!setsUrl || state.featureLevel < teamsFeatureLevel) {
+  if (!setsUrl) {
     return defined;
   }
   const setter = { setBy: actor.user, token: actor.token?.id };

@@ -1,4 +1,3 @@
-import { mqttFeatureLevel } from '../../../proto/log/feature-level.ts';
 import {
   type ClientFinding,
   type ClientSymptom,
@@ -94,7 +93,7 @@ const neverMs = 0xffff_ffff * 1000;
 export interface DeliveryStats {
   readonly perSecond: number;
   readonly counts: number[];
-  /** Set in an extra item without deliveries, which a node of an older release ignores. */
+  /** Set in an extra item without deliveries. */
   readonly dropped?: DropReport;
 }
 
@@ -416,10 +415,10 @@ export class MqttClientService implements ClientCalls {
   }
 
   async #askNodes<T>(question: ClientsQuery, nodes?: readonly string[]) {
-    const { name, membership, featureLevel, after } = this.#catalog.runtime;
-    // Older nodes do not know the call, and no node has MQTT clients while there are any.
-    const asksPeers = !membership.isAlone && featureLevel.current >= mqttFeatureLevel;
-    const all = nodes ?? [...new Set([name, ...(asksPeers ? membership.nodes.keys() : [])])];
+    const { name, membership, after } = this.#catalog.runtime;
+    const all = nodes ?? [
+      ...new Set([name, ...(membership.isAlone ? [] : membership.nodes.keys())]),
+    ];
     const asking = all.map((node) => {
       const call = membership.calls.ask(node, { type: 'clients', question }).catch(() => undefined);
       return withinTime<unknown>(after, timeoutMs[question.what], call) as Promise<T[] | undefined>;

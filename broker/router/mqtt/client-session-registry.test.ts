@@ -166,23 +166,15 @@ const setDropsAbsentQos0 = async ({ runtime }: RuntimeRig, dropsAbsentQos0: bool
   await runtime.definitions.catchUp();
 };
 
-for (const [maxFeatureLevel, kept] of [
-  [4, ['home=2', 'home=3']],
-  [5, ['home=acked', 'home=3']],
-] as const) {
-  test(`at feature level ${maxFeatureLevel}, a flood of QoS 0 leaves ${kept} in a full session`, () =>
-    withLimits({ inboxMessagesMax: 2 }, () =>
-      withRuntime(
-        async (rig) => {
-          const session = await subscribed(rig, ['home']);
-          await publish(rig, ['home=acked']);
-          await publish(rig, ['home=1', 'home=2', 'home=3'], { qos: 0 });
-          assert.equal(await linesOf(session), kept);
-        },
-        { maxFeatureLevel },
-      ),
-    ));
-}
+test('a flood of QoS 0 pushes no QoS 1 message out of a full session', () =>
+  withLimits({ inboxMessagesMax: 2 }, () =>
+    withRuntime(async (rig) => {
+      const session = await subscribed(rig, ['home']);
+      await publish(rig, ['home=acked']);
+      await publish(rig, ['home=1', 'home=2', 'home=3'], { qos: 0 });
+      assert.equal(await linesOf(session), ['home=acked', 'home=3']);
+    }),
+  ));
 
 test('with the setting, a session keeps QoS 0 only while its client is connected, whenever it subscribed', () =>
   withRuntime(async (rig) => {

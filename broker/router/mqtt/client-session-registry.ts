@@ -1,4 +1,3 @@
-import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { IWill } from '../../../proto/log/protobuf-types.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
@@ -330,7 +329,7 @@ export class ClientSessionRegistry implements SessionHost {
     const others = [...membership.nodes.keys()].filter((node) => node !== name);
     const accepted = connections.map(() => true);
     const calls = others.map(async (node) => {
-      // Older releases respond with nothing.
+      // A node that is still starting responds with nothing.
       const refused = await membership.calls.ask(node, { type: 'takeOver', connections });
       for (const index of (refused ?? []) as number[]) {
         accepted[index] = false;
@@ -357,13 +356,12 @@ export class ClientSessionRegistry implements SessionHost {
       return undefined;
     }
     const origin = { node: runtime.name, process: runtime.membership.process, serial, from };
-    const tokenId = (runtime.featureLevel.current >= teamsFeatureLevel && token?.id) || null;
     const stored = will && toWill(will, token?.id);
     const connection = {
       user,
       client,
       ...origin,
-      token: tokenId,
+      token: token?.id ?? null,
       cleanStart,
       expiryMs,
       will: stored ?? null,

@@ -1,5 +1,5 @@
 import { limits } from '../../../proto/limits.ts';
-import { mqttFeatureLevel, payloadBytesMaxAt } from '../../../proto/log/feature-level.ts';
+import { mqttFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { hashText } from '../../../proto/log/partition-hash.ts';
 import {
   addressOfName,
@@ -116,10 +116,6 @@ export class MqttTopicService {
    */
   get isEnabled(): boolean {
     return this.#catalog.runtime.featureLevel.current >= mqttFeatureLevel;
-  }
-
-  get payloadBytesMax(): number {
-    return payloadBytesMaxAt(this.#catalog.runtime.featureLevel.current);
   }
 
   /** Whether a missing topic is created at its first use. */

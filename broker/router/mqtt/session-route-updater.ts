@@ -1,4 +1,3 @@
-import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { storedActor } from '../../core/catalog/access/resource-access.ts';
 import { filterOf, type MqttSessionRecord } from '../../core/mqtt/mqtt-session-record.ts';
 import type { MqttTopicService } from './mqtt-topic-service.ts';
@@ -28,7 +27,7 @@ export class SessionRouteUpdater {
 
   tick(): void {
     const { isServing, log } = this.#log.runtime.catalog;
-    if (!isServing || log.state.featureLevel < teamsFeatureLevel) {
+    if (!isServing) {
       return;
     }
     if (this.#pass === undefined) {

@@ -1,5 +1,4 @@
 import { limits } from '../../../proto/limits.ts';
-import { mixedSharesFeatureLevel, sharesFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { groupOptions } from '../../../proto/options.ts';
 import { parseShare, topicOfMqttFilter } from '../../../proto/shared/text/topics/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
@@ -70,8 +69,7 @@ export class ShareGroupLifecycle {
     // A round is repeated only if another member's change came first.
     for (;;) {
       const record = brokerSubscriptionFor(catalog.state, share);
-      const mayWiden = record && catalog.state.featureLevel >= mixedSharesFeatureLevel;
-      const change = mayWiden ? this.#routesFor(share, [user], record, false) : {};
+      const change = record ? this.#routesFor(share, [user], record, false) : {};
       if (record === undefined) {
         await this.#create(user, share);
       } else if (change.routes) {
@@ -91,8 +89,7 @@ export class ShareGroupLifecycle {
   join(share: string, { user, token }: Actor): () => Promise<void> {
     const key = shareKeyOf(share);
     const member = { share, user, token: token?.id };
-    const members = this.#local.get(key) ?? [];
-    this.#local.set(key, members);
+    const members = this.#local.getOrInsert(key, []);
     members.push(member);
     return async () => {
       members.splice(members.lastIndexOf(member), 1);
@@ -193,12 +190,9 @@ export class ShareGroupLifecycle {
     return [...new Set([...this.#known(record, inSessions), ...consumers].map(({ user }) => user))];
   }
 
-  /** The users who can pay and read. Below feature level 6 a group follows nobody. */
+  /** The users who can pay and read. */
   #active(users: readonly string[]): string[] {
     const { state } = this.#catalog;
-    if (state.featureLevel < sharesFeatureLevel) {
-      return [];
-    }
     return [...new Set(users)].filter((user) => state.user(user)?.disabled === false);
   }
 

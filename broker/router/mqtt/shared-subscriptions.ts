@@ -31,7 +31,6 @@
 // from it use that one, and only its permissions count (`joinedSubscription`). If it is deleted,
 // they join an ordinary group, which can create the topic again as an automatic topic.
 import { limits } from '../../../proto/limits.ts';
-import { mixedSharesFeatureLevel, sharesFeatureLevel } from '../../../proto/log/feature-level.ts';
 import {
   addressOfName,
   matchesMqttFilter,
@@ -127,11 +126,10 @@ export class SharedSubscriptions {
     await this.#topics.prepare(actor, filter, 'share');
     const record = await this.#groups.ensure(actor.user, share, hasSubscribed);
 
-    // The member's own name shows who uses the group, and charges the leases to that user.
-    const canNameMember = catalog.state.featureLevel >= sharesFeatureLevel;
     return {
       name: record.name,
-      consumer: canNameMember ? { ...brokerActor, user: actor.user } : brokerActor,
+      // The member's own name shows who uses the group, and charges the leases to that user.
+      consumer: { ...brokerActor, user: actor.user },
       notice: this.#noticeFor(actor, share, record),
       judge: (topic, privateTopic) => this.#judge(actor, filter, record, topic, privateTopic),
       hiddenRoutes: this.#hiddenRoutesOf(actor, record),
@@ -168,9 +166,6 @@ export class SharedSubscriptions {
       return undefined;
     }
 
-    if (state.featureLevel < mixedSharesFeatureLevel) {
-      return `Below feature level ${mixedSharesFeatureLevel}, the group leaves out private topics. Name a topic in the filter.`;
-    }
     return `The group has ${limits.shareRoutesMax} private topics, and takes no more. Use another group.`;
   }
 

@@ -22,7 +22,7 @@ type IsShown = (record: GroupRecord | TopicRecord) => boolean;
 interface FullQuota {
   readonly since: number;
   readonly limit: number;
-  /** The largest use. Undefined while only nodes of an older release have counted. */
+  /** The largest use. Undefined if the quota has capacity, or what filled it is deleted. */
   use: StoredBytesUse | undefined;
   /** The last count that found the quota full, in monotonic ms. */
   fullAt: number;

@@ -185,28 +185,6 @@ test('a full quota shows with what fills it, and a private name only to those wh
     assert.equal(await Promise.all([admin, ana, ben].map(listed)), [own, own, undefined]);
   }));
 
-test('a quota holds with the sums of older leaders, which do not say what fills it', () =>
-  withTeams(async (teams) => {
-    const { runtime } = teams.edge;
-    const query = runtime.query.bind(runtime);
-    runtime.query = ((runner, asked, ...rest) =>
-      query(
-        runner,
-        asked.type === 'storedBytes' ? ({ type: asked.type } as typeof asked) : asked,
-        ...rest,
-      )) as typeof query;
-    await teams.send('queues/jobs');
-    await teams.limit({ maxBytes: 500 });
-    assert.equal(
-      [await teams.send('queues/jobs'), (await teams.used()).maxBytes],
-      ['quota_exceeded', 500],
-    );
-    assert.match(
-      (await teams.ana('GET', '/v1/queues/jobs/why')).body[0].sentence,
-      'Largest part: stored messages.',
-    );
-  }));
-
 test('a quota that fills again and again is one event, and its end is another', () =>
   withTeams(async (teams) => {
     const { admin, ana, edge } = teams;

@@ -1,4 +1,3 @@
-import { sharesFeatureLevel, teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { Filler, Quotas } from '../../../proto/quotas.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { BrokerError } from '../../core/broker-error.ts';
@@ -99,19 +98,14 @@ export class UserQuotas {
 
   /** Adds the use of each quota to these users. The caller checks the permissions. */
   async withUse(users: readonly UserSummary[]): Promise<UserWithUse[]> {
-    const { state, runtime, ports } = this.#catalog;
-    // Nodes of an older release cannot count bytes.
-    const canCount = runtime.featureLevel.current >= teamsFeatureLevel;
+    const { state, ports } = this.#catalog;
     const [partsByUser, namesByNode] = await Promise.all([
-      canCount && this.countBytes(),
+      this.countBytes(),
       this.#clients.connectedByNode(users.length === 1 ? users[0]!.username : undefined),
     ]);
     const byNode = namesByNode.map((names) => Map.groupBy(names, (name) => name.split('/', 1)[0]));
     return users.map((user) => {
-      const parts =
-        partsByUser &&
-        this.#sums.size === ports.all.length &&
-        (partsByUser.get(user.username) ?? []);
+      const parts = this.#sums.size === ports.all.length && (partsByUser.get(user.username) ?? []);
       const maxBytes = parts && { maxBytes: bytesIn(parts) };
       const filledBy = parts &&
         user.maxBytes && { filledBy: usesOf(state, parts).map((use) => quotaFillerOf(use)) };
@@ -148,9 +142,10 @@ export class UserQuotas {
     const catalog = this.#catalog;
     const survey = new LeaderSurvey(catalog);
     const ask = async (port: PartitionPort) => {
+      // A leader of 0.9.0 responds in another form without `inParts`.
       const sums = await survey.ask(port, { type: 'storedBytes', inParts: true });
       if (sums !== undefined) {
-        this.#sums.set(port, 'get' in sums ? Array.from(sums, toPart) : sums);
+        this.#sums.set(port, sums as readonly StoredPart[]);
       }
     };
     await Promise.all(catalog.ports.all.map(ask));
@@ -230,23 +225,12 @@ export class UserQuotas {
 const bytesIn = (parts: readonly { readonly bytes: number }[]) =>
   sumOf(parts, ({ bytes }) => bytes);
 
-/**
- * The user whom a partition's payer stands for. Sessions count once every node knows of that rule.
- */
+/** The user whom a partition's payer stands for. */
 function userOf(state: CatalogState, payer: Payer): string {
   if (typeof payer === 'string') {
     return payer;
   }
-  const session = state.featureLevel >= sharesFeatureLevel ? state.clientById(payer) : undefined;
-  return session?.user ?? payerOf(state.definitionById(payer));
-}
-
-/**
- * Converts a sum from a leader of an older release. It names no queue or topic, so it is part of no
- * `StoredBytesUse`.
- */
-function toPart([payer, bytes]: readonly [Payer, number]): StoredPart {
-  return { payer, stored: 'messages', bytes, largest: { id: 0, bytes: 0 } };
+  return state.clientById(payer)?.user ?? payerOf(state.definitionById(payer));
 }
 
 /** Sums a user's parts for each kind of bytes. The largest sum comes first. */

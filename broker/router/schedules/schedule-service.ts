@@ -1,5 +1,4 @@
 import { limits } from '../../../proto/limits.ts';
-import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { requireMayUseName } from '../../core/catalog/access/creation-rules.ts';
@@ -58,7 +57,7 @@ export class ScheduleService implements api.ScheduleCalls {
     // A schedule stays after its token has ended, so the permission to publish is not enough.
     requireMayCreate(actor, queue);
     const queueId = catalog.find(actor, 'send', 'queue', queue).id;
-    const scheduleDefined = { ...changed, ...ties(catalog, queueId, actor.token?.id) };
+    const scheduleDefined = { ...changed, ...ties(queueId, actor.token?.id) };
     if (catalog.state.schedules.get(name)) {
       throw new BrokerError('schedule_exists');
     }
@@ -185,7 +184,7 @@ export class ScheduleService implements api.ScheduleCalls {
     }
     const takesOver =
       !isPause || (resumes && before.token && mayUseSchedule(state, actor, 'alter', before));
-    return ties(catalog, queue?.id ?? before.queueId, takesOver ? actor.token?.id : before.token);
+    return ties(queue?.id ?? before.queueId, takesOver ? actor.token?.id : before.token);
   }
 
   #catchUp(): Promise<void> {
@@ -255,11 +254,8 @@ const hidden = {
   messageHidden: true,
 } as const;
 
-/**
- * The stored fields that tie a schedule to its queue and to a token, if the cluster can store them.
- */
-const ties = ({ state }: CatalogService, queueId = 0, token = '') =>
-  state.featureLevel >= teamsFeatureLevel && { queueId, token };
+/** The stored fields that tie a schedule to its queue and to a token. */
+const ties = (queueId = 0, token = '') => ({ queueId, token });
 
 /**
  * Pauses the schedules of a queue that was just deleted. A schedule for which that fails skips its
@@ -274,7 +270,7 @@ export async function pauseSchedulesOf(
     ({ queue, queueId = id }) => queue === name && queueId === id,
   );
   const pause = (schedule: ScheduleRecord) => {
-    const paused = { ...schedule, ...ties(catalog, id, schedule.token), paused: true, nextAt: 0 };
+    const paused = { ...schedule, ...ties(id, schedule.token), paused: true, nextAt: 0 };
     return catalog.append({
       scheduleDefined: { ...paused, ifDefinedAt: schedule.catalogOffset },
     });

@@ -1,7 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { AddressesQuery, AddressPage, AddressRow } from '../../../proto/http/topics.ts';
 import { limits } from '../../../proto/limits.ts';
-import { addressTreeFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { countBefore } from '../../../proto/shared/binary-search.ts';
 import { firstLevel } from '../../../proto/shared/text/topics/mqtt-names.ts';
 import { type Actor, may } from '../../core/catalog/access/authorize.ts';
@@ -72,7 +71,6 @@ export class AddressTree {
     }
     catalog.mustServe();
     await catalog.catchUp();
-    await catalog.runtime.featureLevel.ensure(addressTreeFeatureLevel);
     const topics = this.#topicsOf(actor, under);
     const survey = new LeaderSurvey(catalog);
     const indexes = await this.#refresh(topics, survey);

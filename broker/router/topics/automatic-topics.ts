@@ -1,5 +1,4 @@
 import { limits } from '../../../proto/limits.ts';
-import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { IEntry, ITopicDefined } from '../../../proto/log/protobuf-types.ts';
 import { type TopicOptions, topicOptions, withDefaults } from '../../../proto/options.ts';
 import { reservedTopic } from '../../../proto/shared/text/topics/mqtt-names.ts';
@@ -138,9 +137,9 @@ export class AutomaticTopics {
 
   /** Defines a new topic. The built-in topic has no first user. */
   #definition(actor: Actor, name: string, use: TopicPurpose): ITopicDefined {
-    const { state, runtime } = this.#catalog;
+    const { runtime } = this.#catalog;
     const { owner, options: privacy } = this.thingOf(name, use === 'send' ? actor : undefined);
-    const hasUser = state.featureLevel >= teamsFeatureLevel && name !== reservedTopic;
+    const hasUser = name !== reservedTopic;
     const user = hasUser && { firstUser: actor.user, awaitsPublisher: use !== 'send' };
     const fixed = { name, owner, createdAt: runtime.now, partitions: 1, automatic: true };
     return { ...fixed, options: { ...options, ...privacy }, ...user };

@@ -464,7 +464,7 @@ class PartitionTail {
    * The next offset to read. Undefined before the first response, and while no topic is watched.
    */
   position: number | undefined;
-  /** The epoch of the leader that gave `position`. Release 0.2.0 does not report it. */
+  /** The epoch of the leader that gave `position`. */
   #leaderEpoch: number | undefined;
   /**
    * The shared promise of callers who began to wait for the end of the log during the current poll.

@@ -187,14 +187,8 @@ export class MqttPublishBatcher {
     return isDecided;
   }
 
-  /**
-   * Whether a message that meets a full quota waits for capacity. A will meets one only at a leader
-   * of an older release.
-   */
-  #mayWait({ message, sender, passesQuota }: QueuedMessage): boolean {
-    if (passesQuota) {
-      return true;
-    }
+  /** Whether a message that meets a full quota waits for capacity. */
+  #mayWait({ message, sender }: QueuedMessage): boolean {
     if (message.qos === storedQos0) {
       return false;
     }

@@ -1,4 +1,3 @@
-import { mqttFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { firstLevel } from '../../../proto/shared/text/topics/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { type Actor, may, publicTopics } from '../../core/catalog/access/authorize.ts';
@@ -155,7 +154,6 @@ export async function readRetained(
     throw new BrokerError('invalid_filter');
   }
   await catalog.catchUp();
-  await catalog.runtime.featureLevel.ensure(mqttFeatureLevel);
   const { topics, filter, isAllowed } = selectionOf(catalog, actor, levels);
   const topicOf = ({ address }: TopicMessage) => topics.get(firstLevel(address!))!;
   const isReadable = (one: TopicMessage) => may(actor, 'browse', topicOf(one), one.address!);

@@ -143,15 +143,4 @@ test('a waiting consumer learns who deleted the subscription, and a stranger lea
     assert.is((await failureOf(subscriptions.get(eve, 'secret'))).detail, undefined);
   }));
 
-test('a cluster below feature level 9 deletes a topic with its subscriptions too', () =>
-  withRuntime(
-    async (rig) => {
-      await createShop(rig);
-      await rig.router.topics.delete(ann, 'shop', all);
-      assert.is(namesIn(rig), 'wide');
-      assert.is(rig.runtime.featureLevel.current, 8);
-    },
-    { maxFeatureLevel: 8 },
-  ));
-
 test.run();

@@ -1,9 +1,5 @@
 // Deletes a topic, and decides which of its subscriptions may go with it.
 import type { DeleteTopicQuery, TopicDeletion } from '../../../proto/http/topics.ts';
-import {
-  deletedWithTopicFeatureLevel,
-  teamsFeatureLevel,
-} from '../../../proto/log/feature-level.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { type Actor, may } from '../../core/catalog/access/authorize.ts';
 import { isAllowed, isVisibleTo, ownerMayRead } from '../../core/catalog/access/resource-access.ts';
@@ -70,8 +66,7 @@ export function deleteTopic(
       mustBeAsPreviewed(state, topic, asOf);
     }
 
-    const keepsPrivate = state.featureLevel >= teamsFeatureLevel;
-    const topicRemoved = { id: topic.id, by: actor.user, keepsPrivate };
+    const topicRemoved = { id: topic.id, by: actor.user, keepsPrivate: true };
     for (let round = 0; round < roundsMax; round++) {
       mustBeDeletable(state, actor, topic, withSubscriptions);
       await removeReaders(catalog, actor, topic);
@@ -155,9 +150,8 @@ function mustBeDeletable(
 async function removeReaders(catalog: CatalogService, actor: Actor, topic: TopicRecord) {
   const { state } = catalog;
   const readers = [...state.subscriptions.withKey(topic.name)];
-  const reason = state.featureLevel >= deletedWithTopicFeatureLevel && { withTopic: true };
   const remove = async (reader: SubscriptionRecord) => {
-    await catalog.append({ groupRemoved: { id: reader.id, by: actor.user, ...reason } });
+    await catalog.append({ groupRemoved: { id: reader.id, by: actor.user, withTopic: true } });
     catalog.recordLoss('deleted', actor, reader);
   };
 

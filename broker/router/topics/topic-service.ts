@@ -76,9 +76,7 @@ export class TopicService implements api.TopicCalls {
   ): Promise<TopicView> {
     const change = { kind: 'topic', name, patch } as const;
     const record = await changeOptions(this.#catalog, actor, change, (before) => {
-      const adopter = mayAdopt(this.#catalog.state, actor, before)
-        ? before.owner || actor.user
-        : undefined;
+      const adopter = mayAdopt(actor, before) ? before.owner || actor.user : undefined;
       return topicUpdate(before, adopter, {
         ...before.options,
         ...checkFields(TopicOptionsPatch, patch),
@@ -164,9 +162,9 @@ export class TopicService implements api.TopicCalls {
    * so that it can be created again, and throws if it has messages or subscriptions.
    */
   async #prepareAdoption(actor: Actor, topic: TopicRecord, partitions: number): Promise<void> {
-    const { runtime, ports, state } = this.#catalog;
+    const { runtime, ports } = this.#catalog;
     const refusal = `MQTT clients already use ${topic.name}. Only its first user or an admin may adopt it.`;
-    if (!mayAdopt(state, actor, topic)) {
+    if (!mayAdopt(actor, topic)) {
       throw new BrokerError('forbidden', { detail: refusal });
     }
     if (partitions === 1) {

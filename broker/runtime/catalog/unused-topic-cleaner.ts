@@ -1,5 +1,4 @@
 import { limits } from '../../../proto/limits.ts';
-import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { IEntry } from '../../../proto/log/protobuf-types.ts';
 import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
 import type { CatalogState } from '../../core/catalog/catalog-state.ts';
@@ -54,8 +53,7 @@ export class UnusedTopicCleaner {
     if (sealed.type === 'refused') {
       return false;
     }
-    const keepsPrivate = this.#catalog.featureLevel >= teamsFeatureLevel;
-    await catalogClient.append({ topicRemoved: { id, ifDefinedAt, keepsPrivate } });
+    await catalogClient.append({ topicRemoved: { id, ifDefinedAt, keepsPrivate: true } });
     const isRemoved = this.#catalog.topicById(id) === undefined;
     // A subscription or an adoption came first. A new definition ends the seal.
     if (!isRemoved) {

@@ -5,7 +5,7 @@ import { messageSize } from '../../core/groups/data-partition-state.ts';
 import type { DefinitionIdentity } from '../../core/groups/group-definition.ts';
 import { type Payer, payerKey, payingPublisher } from '../../core/partition/publish/quota-check.ts';
 import { activeGroups } from '../lists/partition-counts.ts';
-import type { QueryOf, QueryResults, StoredPart } from '../queries/partition-query-types.ts';
+import type { StoredPart } from '../queries/partition-query-types.ts';
 import { type QuerySource, readEntries } from '../queries/query-source.ts';
 
 /**
@@ -37,26 +37,10 @@ type Sized = readonly [size: number, publisher: string | undefined];
 const knownSizes = new WeakMap<IRetainedBlock, KnownSizes>();
 
 /**
- * Sums the bytes that count for quotas in this partition. Nodes of an older release ask for one sum
- * for each payer.
+ * Sums the bytes that count for quotas in this partition, by payer and kind. It skips idle queues
+ * and subscriptions that are empty.
  */
-export async function storedBytes(
-  source: QuerySource,
-  query: QueryOf<'storedBytes'>,
-): Promise<QueryResults['storedBytes']> {
-  const parts = await storedParts(source);
-  if (query.inParts) {
-    return parts;
-  }
-  const sums = new Map<Payer, number>();
-  for (const { payer, bytes } of parts) {
-    sums.set(payer, (sums.get(payer) ?? 0) + bytes);
-  }
-  return sums;
-}
-
-/** Sums the bytes by payer and kind. It skips idle queues and subscriptions that are empty. */
-async function storedParts(source: QuerySource): Promise<StoredPart[]> {
+export async function storedBytes(source: QuerySource): Promise<StoredPart[]> {
   const { topics, inboxes } = source.log.state;
   const parts: Record<StoredKind, Map<Payer, StoredPart>> = {
     messages: new Map(),

@@ -1,4 +1,4 @@
-/** The queries from which a node builds the address tree. They need feature level 5. */
+/** The queries from which a node builds the address tree. */
 export type AddressQuery =
   /**
    * Gets the offsets between which these topics keep messages. Topics that never had one are left
@@ -32,8 +32,7 @@ interface ValueRow extends Readonly<Record<'offset' | 'topic' | 'publishedAt' | 
   readonly publishedBy: string;
   readonly client: string | undefined;
   readonly payload: Uint8Array;
-  /** The payload's content type. A leader of an older release leaves it out. */
-  readonly contentType?: string | undefined;
+  readonly contentType: string | undefined;
   /** Whether the address has a retained message now. It may be an earlier one. */
   readonly isRetained: boolean;
 }

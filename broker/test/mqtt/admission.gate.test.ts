@@ -123,27 +123,16 @@ scenario(
   },
 );
 
-async function storedTokenOfResumed(node: MqttNode) {
-  const device = { clientId: 'lamp', ...persistent, ...(await tokenFor(node, 'lamps', 'consume')) };
-  await (await node.connect(device)).subscribe('lamps');
-  assert.ok((await node.connect(device)).connack.sessionPresent);
-  return node.router.sessions.log.catalog.clients.get('ana/lamp')!.token;
-}
-
 scenario('a token resumes its own session, whatever its permissions cover', async (node) => {
-  assert.ok(await storedTokenOfResumed(node));
   const device = { clientId: 'own', ...persistent, ...(await tokenFor(node, 'lamps', 'consume')) };
   await (await node.connect(device)).subscribe('lamps');
+  assert.ok((await node.connect(device)).connack.sessionPresent);
+  assert.ok(node.router.sessions.log.catalog.clients.get('ana/own')!.token);
   using _ = replace(node.router.mqttTopics, 'mustRead', () =>
     assert.unreachable('the filter is not checked'),
   );
   assert.ok((await node.connect(device)).connack.sessionPresent);
 });
-
-test('below feature level 5 a token resumes its session, and its id is not stored', () =>
-  withMqttNode({ maxFeatureLevel: 4 }, async (node) =>
-    assert.is(await storedTokenOfResumed(node), null),
-  ));
 
 scenario(
   "a bridge's state and will appear under $SYS, and no other user changes them",

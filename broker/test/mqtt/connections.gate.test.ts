@@ -292,21 +292,19 @@ scenario(
   },
 );
 
-scenario(
-  'a taken port is an error, unless the address allows a fallback; MQTT waits for its feature level',
-  async (node) => {
-    const refusal = await withMqttNode({ listen: [node.url()] }, async () => {}).catch(
-      (error) => error.reason,
-    );
-    assert.is(refusal, 'address_in_use');
-    await withMqttNode(
-      { listen: [`${node.url()}?fallback`, 'http://127.0.0.1:0'], maxFeatureLevel: 2 },
-      async (held) => {
-        assert.is((await held.connect()).connack.reasonCode, 0x88);
-      },
-    );
-  },
-);
+scenario('a taken port is an error, unless the address allows a fallback', async (node) => {
+  const refusal = await withMqttNode({ listen: [node.url()] }, async () => {}).catch(
+    (error) => error.reason,
+  );
+  assert.is(refusal, 'address_in_use');
+  await withMqttNode(
+    { listen: [`${node.url()}?fallback`, 'http://127.0.0.1:0'] },
+    async (other) => {
+      assert.is.not(other.url(), node.url());
+      assert.is((await other.connect()).connack.reasonCode, 0);
+    },
+  );
+});
 
 test('settings let anonymous clients in and turn automatic topics off; a stopping node says so', () =>
   withMqttNode({ mqttAnonymousUser: 'ana', mqttAutoTopics: 'off', rateLimit: 20 }, async (node) => {

@@ -82,15 +82,4 @@ test('a MAC address is a user name in log-ins, paths and patterns, and a hash ha
     assert.is((await node.call('GET', '/clients')).clients[0].name, `${mac}/c`);
   }));
 
-test('imported passwords and names with a colon need feature level 6', () =>
-  withMqttNode({ maxFeatureLevel: 5 }, async (node) => {
-    const calls = [
-      node.call('POST', '/imported-users', { username: 'door', passwordHash: hashes.mqtt }),
-      node.call('POST', '/users', { username: mac, password: 'long password' }),
-    ];
-    for (const error of await Promise.all(calls.map((call) => call.catch(String)))) {
-      assert.match(error, 'upgrade_needed');
-    }
-  }));
-
 test.run();

@@ -94,15 +94,6 @@ test('a quota of an earlier release makes MQTT 5 wait, also with a new limit, un
     assert.is(await response, quotaExceeded);
   }));
 
-test('below feature level 6 a new quota waits, and nobody can choose refusal', () =>
-  withMqttNode({ maxFeatureLevel: 5 }, async (node) => {
-    assert.is((await node.call('PATCH', '/users/ana', { maxBytes: 1 })).mqtt5WhenFull, 'wait');
-    assert.match(
-      await node.call('PATCH', '/users/ana', { mqtt5WhenFull: 'refuse' }).catch(String),
-      'upgrade_needed',
-    );
-  }));
-
 test('a repeat or an early PUBREL does not confirm a waiting QoS 2 message', () =>
   withFullQuota({}, async (node) => {
     const device = await node.connect({ protocolVersion: 4, clientId: 'device' });

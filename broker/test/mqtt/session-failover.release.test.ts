@@ -41,7 +41,6 @@ test('the clients of a killed leader go on elsewhere with each QoS 2 message onc
     const { body: topic } = await rig.call('n1', 'POST', '/v1/topics', { name: 'meter' });
     const { leader } = partitions.find(({ partition }) => partition === topic.partitions[0])!;
     ports.unshift(...ports.splice(names.indexOf(leader), 1));
-    await waitUntil('MQTT is enabled', async () => (await rig.map(leader)).featureLevel! >= 3);
     const sender = await connectTo(ports, 'sender');
     const receiver = await connectTo(ports, 'receiver');
     try {

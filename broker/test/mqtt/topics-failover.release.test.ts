@@ -5,7 +5,6 @@ import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 import { freePorts } from '../rig/network/free-ports.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { registerUser } from '../rig/test-users.ts';
-import { waitUntil } from '../rig/wait-until.ts';
 import { ana, numbers } from './mqtt-node.ts';
 import { PacketClient } from './packet-client.ts';
 
@@ -23,9 +22,6 @@ test('clean clients of the other nodes miss nothing when a leader is killed, and
     await Promise.all(names.map((node) => rig.start(node, {}, [urlOf(node)])));
     rig.token = await registerUser(rig.nodes.get('n1')!.address);
     const { partitions } = await rig.settled('n1');
-    for (const node of names) {
-      await waitUntil('MQTT is enabled', async () => (await rig.map(node)).featureLevel! >= 3);
-    }
     const first = await connect('n1', 'first');
     await first.publish('home', 'creates the topic');
     await first.disconnect();

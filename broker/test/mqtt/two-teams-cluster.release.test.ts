@@ -3,7 +3,6 @@
 import type { IConnectPacket } from 'mqtt-packet';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { supportedFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { type EntryNode, grantPath, Person, signUp } from '../permissions/people.ts';
 import { withEmptyCluster } from '../rig/cluster/with-cluster.ts';
 import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
@@ -207,10 +206,6 @@ clusterTest(
         Promise.any(nodes.map(({ data }) => adminToken(address, data))).catch(() => '');
       rig.token = await waitUntil('the admin can log in', logIn);
       await rig.settled('n1');
-      await waitUntil(
-        'the cluster has its level',
-        async () => (await rig.map('n1')).featureLevel === supportedFeatureLevel,
-      );
       const clients: PacketClient[] = [];
       const door: EntryNode = {
         url: () => address,

@@ -198,16 +198,6 @@ test('the rate limit throttles SQS calls', () =>
     );
   }));
 
-test('below feature level 5 there are no keys and no labels, and queues work as before', () =>
-  withSqsNode({ maxFeatureLevel: 4 }, async (node) => {
-    assert.is(Object(node.key).code, 'upgrade_needed');
-    assert.is((await node.rest('POST', '/queues', { name: 'old', labels: {} })).name, 'old');
-    assert.is(
-      (await node.rest('PATCH', '/queues/old', { labels: { a: 'b' } })).code,
-      'upgrade_needed',
-    );
-  }));
-
 test('SQS without TLS is refused beyond loopback, and with TLS it needs a certificate', async () => {
   assert.throws(() => toListenAddress(new URL('sqs://0.0.0.0'), { insecure: false }), /Use sqss:/);
   assert.match(

@@ -2,7 +2,6 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { levelNeededBy } from '../../../proto/log/feature-level.ts';
 import { type NodeOptions, nodeOptions } from '../../../tui/commands/serve/node-options.ts';
 import { withCommands } from '../../../tui/commands/test/with-commands.ts';
 import { planNode } from '../../../tui/commands/up/plan-node.ts';
@@ -153,11 +152,6 @@ test('up serves SQS only if it is asked to, and always beside REST', () => {
   assert.equal(schemesOf([], false), ['http', 'mqtt']);
   assert.equal(schemesOf([], true), ['http', 'mqtt', 'sqs']);
   assert.equal(schemesOf(['sqs://127.0.0.1:0'], false), ['http', 'sqs']);
-});
-
-test('labels need feature level 5, unless there are none', () => {
-  const levelOf = (labels: string) => levelNeededBy({ groupDefined: { options: { labels } } });
-  assert.equal([levelOf(''), levelOf('{"a":"b"}')], [1, 5]);
 });
 
 test.run();

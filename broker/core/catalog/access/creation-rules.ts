@@ -1,6 +1,5 @@
 // The rules for creating names on an open or closed broker, and for automatic topics.
 
-import { teamsFeatureLevel } from '../../../../proto/log/feature-level.ts';
 import { accessDeniedText } from '../../../../proto/shared/text/access-denied-text.ts';
 import { reservedTopic } from '../../../../proto/shared/text/topics/mqtt-names.ts';
 import { BrokerError } from '../../broker-error.ts';
@@ -61,14 +60,10 @@ export function existingOrAutoTopic(
 }
 
 /**
- * Whether the actor may adopt an automatic topic. Everybody may until the cluster can record first
- * users. A grant to publish to a private topic does not give its first user that permission.
+ * Whether the actor may adopt an automatic topic. A grant to publish to a private topic does not
+ * give its first user that permission.
  */
-export function mayAdopt(
-  { featureLevel }: CatalogState,
-  { user, admin }: Actor,
-  topic: TopicRecord,
-): boolean {
+export function mayAdopt({ user, admin }: Actor, topic: TopicRecord): boolean {
   const firstUser = topic.options.private ? topic.owner : topic.firstUser;
-  return admin || user === firstUser || featureLevel < teamsFeatureLevel;
+  return admin || user === firstUser;
 }

@@ -1,4 +1,3 @@
-import { sqsRulesFeatureLevel } from '../../../../proto/log/feature-level.ts';
 import type { IEntry } from '../../../../proto/log/protobuf-types.ts';
 import { arnLabel, deadChainOf } from '../../../../proto/options.ts';
 import { type GroupRecord, type QueueRecord, versionBumpEntry } from '../catalog-record.ts';
@@ -107,12 +106,15 @@ export function tokensOfPolicies({ queues }: CatalogState): ReadonlySet<string> 
   );
 }
 
+/** The feature level from which a redrive policy is stored with `isSqsPolicy`. */
+const markedPoliciesLevel = 6;
+
 /**
  * The entries that mark the older redrive policies when the feature level rises. A policy with an
  * expired key stays stopped.
  */
 export function markOlderPolicies(catalog: CatalogState, level: number, now: number): IEntry[] {
-  if (catalog.featureLevel >= sqsRulesFeatureLevel || level < sqsRulesFeatureLevel) {
+  if (catalog.featureLevel >= markedPoliciesLevel || level < markedPoliciesLevel) {
     return [];
   }
   return [...catalog.queues.values()].flatMap((queue) => {

@@ -1,7 +1,6 @@
 // The permissions of a single reader: an MQTT client, a feed, or a call that reads a topic. Its
 // filter may be wider than its permissions, and then it gets the part that they allow. A
 // subscription is shared, so its whole filter must be allowed.
-import { sharesFeatureLevel, teamsFeatureLevel } from '../../../../proto/log/feature-level.ts';
 import {
   addressOfName,
   firstLevel,
@@ -182,12 +181,9 @@ export function readerRoutesOf(
   max: number,
 ) {
   const parts = readableParts(actor, 'browse', topic, filter);
-  const isByName =
-    !topic && parts[0]?.isGranted === false && catalog.featureLevel >= teamsFeatureLevel;
+  const isByName = !topic && parts[0]?.isGranted === false;
   const names = isByName ? privateNamesOf(catalog, actor, 'browse') : [];
-  const needsLevel =
-    catalog.featureLevel < sharesFeatureLevel && names.some((name) => name.endsWith('*'));
-  if (parts.length + names.length > max || needsLevel || names.includes(oneLevel)) {
+  if (parts.length + names.length > max || names.includes(oneLevel)) {
     return routesOfPart({ filter, isGranted: true });
   }
   return [

@@ -1,4 +1,3 @@
-import { teamsFeatureLevel } from '../../../../proto/log/feature-level.ts';
 import { BrokerError } from '../../broker-error.ts';
 import type { LeaseHolder } from '../../dispatch/leases/lease.ts';
 import { shareOwner } from '../../groups/group-definition.ts';
@@ -138,16 +137,14 @@ export function ownerMayRead(
 
 /**
  * Whether the actor may give others permissions to their own queue, topic and subscription of this
- * name, or to a part of the topic. Below feature level 5 a grant applies by name alone, so all
- * three must be theirs.
+ * name, or to a part of the topic.
  */
 export function mayShare(catalog: CatalogState, actor: Actor, pattern: string): boolean {
   const records = catalog.namedBy(pattern);
-  const isBound = catalog.featureLevel >= teamsFeatureLevel && !actor.admin;
   return mayShareAll(
     catalog,
     actor,
-    isBound ? records.filter(({ owner }) => owner === actor.user) : records,
+    actor.admin ? records : records.filter(({ owner }) => owner === actor.user),
   );
 }
 

@@ -2,7 +2,6 @@
 // the group takes.
 
 import { limits } from '../../../../proto/limits.ts';
-import { mixedSharesFeatureLevel } from '../../../../proto/log/feature-level.ts';
 import { firstLevel } from '../../../../proto/shared/text/topics/mqtt-names.ts';
 import {
   anyLevels,
@@ -83,11 +82,7 @@ export function widenedRoutes(
   before: string[],
 ) {
   const wanted = members.flatMap((member) => privateRoutesOf(catalog, member, filter));
-  // A node of 0.3.0 stops a member who may not read every route.
-  const isSafe = (route: string) =>
-    catalog.featureLevel >= mixedSharesFeatureLevel ||
-    members.every((member) => coversRoute(catalog, member, route));
-  return [...new Set([storedFilterOf(filter), ...before, ...wanted.filter(isSafe)])].slice(
+  return [...new Set([storedFilterOf(filter), ...before, ...wanted])].slice(
     0,
     limits.shareRoutesMax,
   );

@@ -1,6 +1,5 @@
 // A webhook lives on the permissions of its owner and of the user or token that set its URL.
 
-import { teamsFeatureLevel } from '../../../../proto/log/feature-level.ts';
 import type { IEntry } from '../../../../proto/log/protobuf-types.ts';
 import type { WebhookStop } from '../../../../proto/shared/diagnosis/groups/health-facts.ts';
 import { type GroupRecord, versionBumpEntry } from '../catalog-record.ts';
@@ -57,13 +56,13 @@ export function webhookStopReason(
 }
 
 /**
- * The entry that records the owner as the user who set a webhook's URL. Undefined if none is needed
- * or possible.
+ * The entry that records the owner as the user who set a webhook's URL. Undefined if none is
+ * needed.
  */
 export function ownerAsSetter(catalog: CatalogState, id: number): IEntry | undefined {
   const record = catalog.groupById(id);
   const webhook = record?.options.webhook;
-  if (!webhook || webhook.setBy || catalog.featureLevel < teamsFeatureLevel) {
+  if (!webhook || webhook.setBy) {
     return undefined;
   }
   return versionBumpEntry({

@@ -79,10 +79,7 @@ export class DeviceConnection {
       subscriptionIds: [],
     });
     const close = () => void this.close(true);
-    const isAccepted = await this.call(async ({ sessions, mqttTopics }) => {
-      if (!mqttTopics.isEnabled) {
-        return false;
-      }
+    const isAccepted = await this.call(async ({ sessions }) => {
       this.session = await sessions.attach(this.#world.actor, { ...settings, onEnded: close });
       this.#pump = new PersistentSessionSender(this.session, {
         outbox: this,

@@ -51,9 +51,6 @@ export class LiveClient implements Participant {
     node: SimulatedNode,
     isOpen: () => boolean,
   ): Promise<void> {
-    if (!topics.isEnabled) {
-      return;
-    }
     const runs = new Map<number, number[]>();
     const record = ({ partition, offset, dueAt }: LiveMessage) => {
       if (!runs.has(partition)) {

@@ -70,12 +70,10 @@ export class AccessKeys {
     const { user, expiresAt } = session;
     mustNotBeExpired(clock, expiresAt);
     const claims = { user, sessionId, expiresAt, keyId: keyIdInUse(catalog) };
-    const key = this.#known.get(session) ?? {
+    return this.#known.getOrInsertComputed(session, () => ({
       ...accessKeyOf(catalog, sessionId),
       user: claims.user,
       identify: () => this.#identify(claims),
-    };
-    this.#known.set(session, key);
-    return key;
+    }));
   }
 }

@@ -200,11 +200,7 @@ const passwordFingerprints = new WeakMap<UserRecord, string>();
 
 /** A short hash that changes with the password and reveals nothing about it. */
 export function passwordFingerprintOf(user: UserRecord): string {
-  if (!passwordFingerprints.has(user)) {
-    passwordFingerprints.set(
-      user,
-      createHash('sha256').update(user.passwordHash).digest('base64url').slice(0, 22),
-    );
-  }
-  return passwordFingerprints.get(user)!;
+  return passwordFingerprints.getOrInsertComputed(user, ({ passwordHash }) =>
+    createHash('sha256').update(passwordHash).digest('base64url').slice(0, 22),
+  );
 }

@@ -215,8 +215,7 @@ export class PusherSupervisor {
       pool: this.#pool,
       requests: this.requests,
     };
-    const pusher = this.#pushers.get(id) ?? new WebhookPusher(record, tools);
-    this.#pushers.set(id, pusher);
+    const pusher = this.#pushers.getOrInsertComputed(id, () => new WebhookPusher(record, tools));
     pusher.update(record);
   }
 

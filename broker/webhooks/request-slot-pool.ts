@@ -207,7 +207,7 @@ export class RequestSlotPool {
       if (next === undefined) {
         break;
       }
-      granted.set(next, [...(granted.get(next) ?? []), this.#add(next)]);
+      granted.getOrInsert(next, []).push(this.#add(next));
     }
     for (const [share, slots] of granted) {
       this.#wishes.get(share)!.grant(slots);
@@ -272,10 +272,9 @@ export class RequestSlotPool {
     if (known !== undefined) {
       return known;
     }
-    const user = this.#users.get(holder.owner) ?? { name: holder.owner, held: 0, shares: 0 };
+    const user = this.#users.getOrInsert(holder.owner, { name: holder.owner, held: 0, shares: 0 });
     const share = { holder, user, held: 0 };
     user.shares += 1;
-    this.#users.set(user.name, user);
     this.#shares.set(holder, share);
     return share;
   }

@@ -74,7 +74,7 @@ class RecordIndex<Record extends { readonly id: number | string }> extends Map<
   Map<Record['id'], Record>
 > {
   add(key: string, record: Record): void {
-    this.set(key, (this.get(key) ?? new Map()).set(record.id, record));
+    this.getOrInsertComputed(key, () => new Map()).set(record.id, record);
   }
 
   remove(key: string, { id }: Record): void {

@@ -205,14 +205,15 @@ export class FilterTrie<Value> {
 
 const triesOfRoutes = new WeakMap<readonly string[], FilterTrie<string>>();
 
+function buildTrie(routes: readonly string[]): FilterTrie<string> {
+  const trie = new FilterTrie<string>();
+  for (const route of routes) {
+    trie.add(route.split('/'), route);
+  }
+  return trie;
+}
+
 /** Selects the routes that match an address. The trie is kept for as long as the list of routes. */
 export function routesMatching(routes: readonly string[], address: string): string[] {
-  if (!triesOfRoutes.has(routes)) {
-    const trie = new FilterTrie<string>();
-    for (const route of routes) {
-      trie.add(route.split('/'), route);
-    }
-    triesOfRoutes.set(routes, trie);
-  }
-  return triesOfRoutes.get(routes)!.matches(address.split('/'));
+  return triesOfRoutes.getOrInsertComputed(routes, buildTrie).matches(address.split('/'));
 }

@@ -78,8 +78,7 @@ export class OutgoingMemory implements Disposable {
     this.#budget = budget;
     this.#user = user;
     this.#holding = budget.hold(user, 0);
-    this.#line = lines.get(budget) ?? new Set();
-    lines.set(budget, this.#line);
+    this.#line = lines.getOrInsertComputed(budget, () => new Set());
     this.#counts = counts;
   }
 

@@ -435,8 +435,7 @@ class InboxSource implements MessageSupplier {
     const batch: Prepared[] = [];
     for (const message of this.#buffer) {
       const { offset } = message;
-      const publication = publications.get(message) ?? new Publication(message);
-      publications.set(message, publication);
+      const publication = publications.getOrInsertComputed(message, (one) => new Publication(one));
       const position = { partition: this.#inbox.partition, offset, dueAt: message.dueAt };
       const match = message.isWithheld
         ? undefined

@@ -158,7 +158,7 @@ function parseForm(form: string): Tree {
       if (typeof tree === 'string') {
         return tree;
       }
-      return tree.get(step) ?? tree.set(step, new Map()).get(step)!;
+      return tree.getOrInsertComputed(step, () => new Map());
     }, root);
     if (typeof parent === 'string' || parent.has(steps.at(-1)!)) {
       throw invalid(`${steps.join('.')} is given twice.`);

@@ -293,10 +293,7 @@ export class MqttClientService implements ClientCalls {
 
   /** The meter of this node's deliveries to the clients of a user. */
   meterOf(user: string): DeliveryMeter {
-    if (!this.#meters.has(user)) {
-      this.#meters.set(user, new DeliveryMeter(this.#catalog.runtime));
-    }
-    return this.#meters.get(user)!;
+    return this.#meters.getOrInsertComputed(user, () => new DeliveryMeter(this.#catalog.runtime));
   }
 
   /**

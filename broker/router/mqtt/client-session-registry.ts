@@ -313,8 +313,7 @@ export class ClientSessionRegistry implements SessionHost {
    * acks to be stored.
    */
   async #close(session: ClientSession, by: string): Promise<void> {
-    const left = this.#leaving.get(session) ?? Promise.withResolvers<void>();
-    this.#leaving.set(session, left);
+    const left = this.#leaving.getOrInsertComputed(session, () => Promise.withResolvers());
     session.end('takenOver', by);
     await withinTime(this.log.runtime.after, takeOverMs, left.promise);
   }

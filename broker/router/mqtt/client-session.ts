@@ -321,9 +321,9 @@ export class ClientSession {
 
   #inboxIn(partition: number): SessionInbox {
     this.#inboxes ??= new Map();
-    const inbox =
-      this.#inboxes.get(partition) ?? new SessionInbox(this.#host.ports.get(partition)!, this);
-    this.#inboxes.set(partition, inbox);
-    return inbox;
+    return this.#inboxes.getOrInsertComputed(
+      partition,
+      () => new SessionInbox(this.#host.ports.get(partition)!, this),
+    );
   }
 }

@@ -87,8 +87,7 @@ export class SessionSweeper {
     if (runtime.membership.nodes.has(node)) {
       return false;
     }
-    const since = this.#missingSince.get(node) ?? runtime.steadyNow;
-    this.#missingSince.set(node, since);
+    const since = this.#missingSince.getOrInsert(node, runtime.steadyNow);
     return runtime.steadyNow - since >= nodeGoneMs;
   }
 

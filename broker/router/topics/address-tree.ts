@@ -127,12 +127,9 @@ export class AddressTree {
     this.#forget(
       (id, { parts }) => state.topicById(id) === undefined || parts.some((part) => part.isOutdated),
     );
-    for (const topic of topics) {
-      if (!this.#indexes.has(topic.id)) {
-        this.#indexes.set(topic.id, new AddressIndex(this.#catalog, topic));
-      }
-    }
-    const indexes = topics.map(({ id }) => this.#indexes.get(id)!);
+    const indexes = topics.map((topic) =>
+      this.#indexes.getOrInsertComputed(topic.id, () => new AddressIndex(this.#catalog, topic)),
+    );
     const all = indexes.flatMap(({ parts }) => parts);
     const asking = [...Map.groupBy(all, ({ port }) => port)].map(async ([port, parts]) => {
       const spans = await survey.ask(port, {
@@ -152,8 +149,7 @@ export class AddressTree {
       if (unread.length === 0) {
         return;
       }
-      const reader = this.#readers.get(port) ?? { parts: new Set() };
-      this.#readers.set(port, reader);
+      const reader = this.#readers.getOrInsertComputed(port, () => ({ parts: new Set() }));
       for (const part of unread) {
         reader.parts.add(part);
       }

@@ -46,11 +46,9 @@ export class AutomaticTopics {
       return;
     }
     const key = `${use} ${name}`;
-    if (!this.#creating.has(key)) {
-      const creation = this.#create(actor, name, use).finally(() => this.#creating.delete(key));
-      this.#creating.set(key, creation);
-    }
-    await this.#creating.get(key);
+    await this.#creating.getOrInsertComputed(key, () =>
+      this.#create(actor, name, use).finally(() => this.#creating.delete(key)),
+    );
   }
 
   /**

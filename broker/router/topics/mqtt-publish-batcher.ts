@@ -215,8 +215,7 @@ export class MqttPublishBatcher {
     if (this.#waiting.size === 0) {
       this.#resumeLater();
     }
-    const line = this.#waiting.get(lineOf(queued)) ?? { detail, messages: [] };
-    this.#waiting.set(lineOf(queued), line);
+    const line = this.#waiting.getOrInsert(lineOf(queued), { detail, messages: [] });
     line.messages.push(queued);
     queued.finish?.(refusal('quota_exceeded', line.detail), true);
   }

@@ -18,8 +18,7 @@ export class FeedMemoryLimiter {
 
   add(feed: FeedBuffer, entry: FeedEntry): void {
     const { user } = feed;
-    const arrivals = this.#arrivals.get(user) ?? new Arrivals();
-    this.#arrivals.set(user, arrivals);
+    const arrivals = this.#arrivals.getOrInsertComputed(user, () => new Arrivals());
     arrivals.add({ feed, position: feed.end });
     this.#count(feed, () => feed.add(entry));
 

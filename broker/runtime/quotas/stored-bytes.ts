@@ -57,12 +57,11 @@ export async function storedBytes(source: QuerySource): Promise<StoredPart[]> {
   ) => {
     const payer = payerKey(definition);
     const own = { id: definition.id, bytes: size + count * messageOverheadBytes };
-    const part = parts[stored].get(payer) ?? { payer, stored, bytes: 0, largest: own };
+    const part = parts[stored].getOrInsert(payer, { payer, stored, bytes: 0, largest: own });
     part.bytes += own.bytes;
     if (own.bytes > part.largest.bytes) {
       part.largest = own;
     }
-    parts[stored].set(payer, part);
   };
   for (const { definition, live, liveBytes, dead } of activeGroups(source)) {
     add(definition, 'messages', liveBytes, live);

@@ -17,14 +17,12 @@ interface Caller {
  */
 const levelsByGrant = new WeakMap<Pattern, Levels | null>();
 
+const splitPattern = ({ pattern }: Pattern) =>
+  isAddressPattern(pattern) ? pattern.split('/') : null;
+
 /** The levels of a grant's address pattern, with its placeholders. Null for a name or a prefix. */
 export function patternLevels(grant: Pattern): Levels | null {
-  let levels = levelsByGrant.get(grant);
-  if (levels === undefined) {
-    levels = isAddressPattern(grant.pattern) ? grant.pattern.split('/') : null;
-    levelsByGrant.set(grant, levels);
-  }
-  return levels;
+  return levelsByGrant.getOrInsertComputed(grant, splitPattern);
 }
 
 /**

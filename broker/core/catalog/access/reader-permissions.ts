@@ -128,14 +128,10 @@ export function requireReadableParts(
 const privateTopicsCache = new WeakMap<object, ReadonlyMap<string, readonly TopicRecord[]>>();
 
 export function privateTopicsByOwner({ permissionsVersion, topics }: CatalogState) {
-  if (!privateTopicsCache.has(permissionsVersion)) {
+  return privateTopicsCache.getOrInsertComputed(permissionsVersion, () => {
     const all = [...topics.values()].filter(({ options }) => options.private);
-    privateTopicsCache.set(
-      permissionsVersion,
-      Map.groupBy(all, ({ owner }) => owner),
-    );
-  }
-  return privateTopicsCache.get(permissionsVersion)!;
+    return Map.groupBy(all, ({ owner }) => owner);
+  });
 }
 
 /**

@@ -1,8 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { arnLabel } from '../../../proto/options.ts';
-import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
 import { type RuntimeRig, TestClock, withRuntime } from '../../runtime/test/with-runtime.ts';
+import { loadOldStore } from '../../test/compat/old-data.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';
 
 const ana = { user: 'ana', admin: false };
@@ -100,24 +100,13 @@ test("a RedrivePolicy outlives its token's expiry until the token is removed, an
     await whyNamesTheMove(rig, 'policy');
   }));
 
+// Release 0.9.0 wrote this store at feature level 5, as `createByToken` does. The queues `running`
+// and `ended` have a RedrivePolicy, and `option` has `deadTo`. The token of `ended` has expired,
+// and the others last an hour.
 test('an upgrade prolongs a running policy, restarts no stopped one, and keeps the limits of older queues', async () => {
-  const settings = { storage: new MemoryStorageAdapter(), clock: new TestClock() };
-  await withRuntime(
-    async (rig) => {
-      await prepare(rig);
-      await createByToken(rig, 'running', 3_600_000, true);
-      await createByToken(rig, 'option', 3_600_000, false);
-      await createByToken(rig, 'ended', 1_000, true);
-      const routes = Array.from(rig.runtime.catalog.log.state.queues.values(), ({ options }) =>
-        JSON.stringify(options),
-      );
-      assert.not.match(routes.join(), /isSqsPolicy|hasDefaultAttempts/);
-      rig.clock.tick(2_000);
-    },
-    { ...settings, maxFeatureLevel: 5 },
-  );
+  const settings = { storage: await loadOldStore('store-sqs-policies'), clock: new TestClock() };
+  settings.clock.tick(2_000);
   await withRuntime(async (rig) => {
-    await tickUntil(rig, 'the level rises', () => rig.runtime.featureLevel.current >= 6);
     assert.equal(await stopped(rig, 'running', 'option', 'ended'), [false, false, true]);
     rig.clock.tick(3_600_000);
     assert.equal(await stopped(rig, 'running', 'option', 'ended'), [false, true, true]);
@@ -142,17 +131,5 @@ test('an ended lease acks a dead letter until its copy begins', () =>
     assert.is(await ackEnded(stuck), 'gone');
     assert.is((await rig.router.getQueue(ana, 'policy')).counts.acked, 2);
   }));
-
-test('below feature level 6, an ended lease acks nothing and says so', () =>
-  withRuntime(
-    async (rig) => {
-      await prepare(rig);
-      assert.is(
-        await rig.router.sqsDeliveries.ackEnded(ana, 'queue', 'failed', await fail(rig, 'failed')),
-        'stored',
-      );
-    },
-    { maxFeatureLevel: 5 },
-  ));
 
 test.run();

@@ -1,11 +1,10 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { fromMessageUuid, sqsIdOf, toMessageUuid } from '../../../proto/log/message-uuid.ts';
-import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
 import { backUp, restore } from '../../runtime/test/log-backups.ts';
 import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
+import { loadOldStore } from '../../test/compat/old-data.ts';
 import { refusalOf } from '../../test/rig/refusal-of.ts';
-import { waitUntil } from '../../test/rig/wait-until.ts';
 import type { Receipt } from './message-types.ts';
 
 const ana = { user: 'ana', admin: false };
@@ -52,20 +51,15 @@ test('two brokers from one disk image give one id different UUIDs, and each find
   );
 });
 
+// Release 0.9.0 wrote this store at feature level 5, which has no term nonces. Its queue `q` has one
+// message, whose dedup id and idempotency key are `0`.
 test('a message keeps its UUID over an upgrade and restarts, also in the response to a duplicate', async () => {
-  const storage = new MemoryStorageAdapter();
-  const uuids: string[] = [];
-  for (const [run, maxFeatureLevel] of [5, 6, 6, 6].entries()) {
+  const storage = await loadOldStore('store-message-uuids');
+  const uuids = ['00000003-0000-8000-8000-000000000002'];
+  for (const run of ['1', '2', '3']) {
     await withRuntime(
       async (rig) => {
-        await waitUntil('the level rises', () => {
-          rig.clock.tick(100);
-          return rig.runtime.featureLevel.current === maxFeatureLevel;
-        });
-        if (run === 0) {
-          await rig.router.createQueue(ana, 'q', {});
-        }
-        uuids.push((await send(rig, { dedupId: `${run}`, idempotencyKey: `${run}` })).uuid!);
+        uuids.push((await send(rig, { dedupId: run, idempotencyKey: run })).uuid!);
         assert.equal(await uuidsIn(rig), uuids);
         for (const [earlier, uuid] of uuids.entries()) {
           assert.is((await send(rig, { dedupId: `${earlier}` })).uuid, uuid);
@@ -73,7 +67,7 @@ test('a message keeps its UUID over an upgrade and restarts, also in the respons
           assert.is((await rig.router.messageStatus(ana, uuid)).id, fromMessageUuid(uuid));
         }
       },
-      { storage, maxFeatureLevel },
+      { storage },
     );
   }
   assert.equal(

@@ -1,6 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
+import { loadOldStore } from '../../test/compat/old-data.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';
 import { type RuntimeRig, TestClock, withRuntime } from '../test/with-runtime.ts';
 
@@ -77,9 +78,11 @@ for (const isPrivate of [false, true]) {
   });
 }
 
+// Release 0.9.0 wrote this store at feature level 9, as `fill` does.
 test('the messages from before feature level 10 are examined only once', async () => {
   const node = { storage: new CountingStore(), clock: new TestClock() };
-  await withRuntime(fill, { ...node, maxFeatureLevel: 9 });
+  await loadOldStore('store-publish-times', node.storage);
+  node.clock.setBy = 15;
 
   await withRuntime(async (rig) => {
     const costs: boolean[] = [];
@@ -92,24 +95,28 @@ test('the messages from before feature level 10 are examined only once', async (
   }, node);
 });
 
-for (const maxFeatureLevel of [9, 10]) {
-  test(`a start from a time misses no message under a clock that jumps, with a store of level ${maxFeatureLevel}`, async () => {
+const topics = ['t', 'u', 'v', 'w'];
+
+async function publishWithJumps(rig: RuntimeRig, from: number): Promise<void> {
+  for (let n = from; n < from + 150; n++) {
+    rig.clock.setBy = n + ((n * n * 31) % 23);
+    await Promise.all([publish(rig, 2), publish(rig, 1, topics[n % 4])]);
+  }
+}
+
+async function fillWithJumps(rig: RuntimeRig): Promise<void> {
+  await Promise.all(topics.map((name) => rig.router.topics.create(ana, name, {})));
+  await publishWithJumps(rig, 0);
+}
+
+// Release 0.9.0 wrote the old store at feature level 9, as `fillWithJumps` does.
+for (const isOld of [true, false]) {
+  test(`a start from a time misses no message under a clock that jumps, with ${isOld ? 'a store of level 9' : 'a new store'}`, async () => {
     const node = { storage: new CountingStore(), clock: new TestClock() };
-    const topics = ['t', 'u', 'v', 'w'];
     const start = node.clock.now();
-    const publishWithJumps = async (rig: RuntimeRig, from: number) => {
-      for (let n = from; n < from + 150; n++) {
-        rig.clock.setBy = n + ((n * n * 31) % 23);
-        await Promise.all([publish(rig, 2), publish(rig, 1, topics[n % 4])]);
-      }
-    };
-    await withRuntime(
-      async (rig) => {
-        await Promise.all(topics.map((name) => rig.router.topics.create(ana, name, {})));
-        await publishWithJumps(rig, 0);
-      },
-      { ...node, maxFeatureLevel },
-    );
+    await (isOld
+      ? loadOldStore('store-clock-jumps', node.storage)
+      : withRuntime(fillWithJumps, node));
 
     await withRuntime(async (rig) => {
       await publishWithJumps(rig, 150);

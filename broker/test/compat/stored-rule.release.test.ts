@@ -3,22 +3,13 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Chasqui } from '../../../tui/client/client.ts';
-import { startNode } from '../../main.ts';
 import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
-import { testNodeSettings } from '../rig/with-node.ts';
-import { unpackRelease } from './releases.ts';
-import { asAdmin, withOldNode } from './with-old-node.ts';
+import { withFixture, withUpgradedNode } from './old-data.ts';
 
 const intervalMs = 6_000;
 
-async function withNewNode<T>(data: string, use: (admin: Chasqui) => Promise<T>): Promise<T> {
-  const node = await startNode(testNodeSettings(data));
-  try {
-    return await asAdmin(node.addresses[0]!, data, use);
-  } finally {
-    await node.close();
-  }
-}
+const takeAllAfterStart = (data: string) =>
+  withUpgradedNode(data, {}, ({ admin }) => takeAll(admin));
 
 async function postponeFlood(admin: Chasqui): Promise<void> {
   await admin.queues.create({ name: 'jobs' });
@@ -39,16 +30,15 @@ async function takeAll({ queues }: Chasqui): Promise<number> {
   return count;
 }
 
+// Each release ran `postponeFlood`, and was then killed.
 for (const [release, commit] of [
   ['0.6.0', '3654ef45'],
   ['0.7.0', '87ad01de'],
 ] as const) {
   test(`a rule that ${release} has stored gives one job at a time after the upgrade and a restart`, () =>
-    withTemporaryDirectory(async (data) => {
-      await withOldNode(unpackRelease(commit).program, data, postponeFlood);
-
+    withFixture(`store-rate-rule-${commit}`, '2027-01-08T22:02Z', async (data) => {
       const upgradedAt = Date.now();
-      const counts = [await withNewNode(data, takeAll), await withNewNode(data, takeAll)];
+      const counts = [await takeAllAfterStart(data), await takeAllAfterStart(data)];
 
       const intervals = 1 + Math.floor((Date.now() - upgradedAt) / intervalMs);
       assert.ok(counts[0]! >= 1 && counts[0]! + counts[1]! <= intervals, `${counts} jobs began`);
@@ -57,10 +47,10 @@ for (const [release, commit] of [
 
 test('a new rule starts with its whole rate, and gets no more from a restart', () =>
   withTemporaryDirectory(async (data) => {
-    const first = await withNewNode(data, (admin) =>
+    const first = await withUpgradedNode(data, {}, ({ admin }) =>
       postponeFlood(admin).then(() => takeAll(admin)),
     );
-    assert.equal([first, await withNewNode(data, takeAll)], [600, 0]);
+    assert.equal([first, await takeAllAfterStart(data)], [600, 0]);
   }));
 
 test.run();

@@ -1,4 +1,3 @@
-import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -7,21 +6,14 @@ import mqtt from 'mqtt';
 import { Webhook } from 'standardwebhooks';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { supportedFeatureLevel } from '../../../proto/log/feature-level.ts';
-import {
-  connect,
-  type QueueClient,
-  type ReceivedMessage,
-  type SubscriptionClient,
-} from '../../../tui/client/client.ts';
-import { startNode } from '../../main.ts';
+import { connect, type QueueClient } from '../../../tui/client/client.ts';
 import { maintenanceDefaults } from '../../runtime/store/maintenance.ts';
 import { ana as mqttLogin } from '../mqtt/mqtt-node.ts';
 import { PacketClient } from '../mqtt/packet-client.ts';
-import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
-import { adminToken, userToken } from '../rig/test-users.ts';
+import { userToken } from '../rig/test-users.ts';
 import { waitUntil } from '../rig/wait-until.ts';
-import { testNodeSettings } from '../rig/with-node.ts';
+import { take, withOldStore } from './old-data.ts';
+import { expectWholeShop } from './old-shop.ts';
 
 /** Results last as long as the history, so it must not expire, however old a store gets. */
 const endlessHistory = {
@@ -29,115 +21,69 @@ const endlessHistory = {
   history: { bytes: 2 ** 26, ms: Number.POSITIVE_INFINITY },
 };
 
-/** Receives and acks messages. */
-async function take(
-  group: QueueClient | SubscriptionClient,
-  count: number,
-): Promise<ReceivedMessage[]> {
-  const taken: ReceivedMessage[] = [];
-  for await (const message of group.receive()) {
-    await message.ack();
-    if (taken.push(message) === count) {
-      break;
-    }
-  }
-  return taken;
-}
-
-/**
- * Runs `body` with a temporary directory, while the clock runs from `date`. A stored delay would
- * otherwise end one day.
- */
-function withDirectoryOn(date: string, body: (directory: string) => Promise<void>): Promise<void> {
-  const { now } = Date;
-  const shiftMs = Date.parse(date) - now();
-  Date.now = () => now() + shiftMs;
-  return withTemporaryDirectory(body).finally(() => {
-    Date.now = now;
-  });
-}
+const listen = ['http://127.0.0.1:0', 'mqtt://127.0.0.1:0'];
 
 test('a data directory of format 1 (commit 1e71801) opens with everything that was in it', () =>
-  withDirectoryOn('2027-01-01', async (data) => {
-    execFileSync('tar', ['-xzf', 'broker/test/compat/store-format-1.tgz', '-C', data]);
-    const node = await startNode(testNodeSettings(data));
-    try {
-      const nodes = node.addresses[0]!;
-      await using stranger = await connect({ nodes });
-      const logIn = async (username: string) =>
-        connect({
-          nodes,
-          token: (await stranger.sessions.logIn({ username, password: 'long password' }))
-            .accessToken,
-        });
-      await using ana = await logIn('ana');
-      await using bob = await logIn('bob');
+  withOldStore('store-format-1', { date: '2027-01-01' }, async ({ nodes }) => {
+    await using stranger = await connect({ nodes });
+    const logIn = async (username: string) =>
+      connect({
+        nodes,
+        token: (await stranger.sessions.logIn({ username, password: 'long password' })).accessToken,
+      });
+    await using ana = await logIn('ana');
+    await using bob = await logIn('bob');
 
-      const orders = ana.queue('orders');
-      const counted = {
-        accepted: 7,
-        ready: 4,
-        leased: 0,
-        scheduled: 1,
-        acked: 1,
-        dead: 1,
-        expired: 0,
-        dropped: 0,
-      };
-      assert.equal((await orders.info()).counts, counted);
-      const [dead] = (await orders.browse({ state: 'dead' })).messages;
-      assert.equal([dead!.payload, dead!.error], [{ n: 2 }, 'spoilt']);
+    const orders = ana.queue('orders');
+    const counted = {
+      accepted: 7,
+      ready: 4,
+      leased: 0,
+      scheduled: 1,
+      acked: 1,
+      dead: 1,
+      expired: 0,
+      dropped: 0,
+    };
+    assert.equal((await orders.info()).counts, counted);
+    const [dead] = (await orders.browse({ state: 'dead' })).messages;
+    assert.equal([dead!.payload, dead!.error], [{ n: 2 }, 'spoilt']);
 
-      const [third, fourth, text, bytes] = await take(orders, 4);
-      assert.equal(
-        [third!.json(), third!.attempt, third!.key, third!.headers],
-        [{ n: 3 }, 2, 'k', { kind: 'order' }],
-      );
-      assert.equal([fourth!.json(), fourth!.attempt], [{ n: 4 }, 1]);
-      assert.is(text!.text(), 'Grüße');
-      assert.equal([...bytes!.bytes()], [0, 255, 1]);
+    const [third, fourth, text, bytes] = await take(orders, 4);
+    assert.equal(
+      [third!.json(), third!.attempt, third!.key, third!.headers],
+      [{ n: 3 }, 2, 'k', { kind: 'order' }],
+    );
+    assert.equal([fourth!.json(), fourth!.attempt], [{ n: 4 }, 1]);
+    assert.is(text!.text(), 'Grüße');
+    assert.equal([...bytes!.bytes()], [0, 255, 1]);
 
-      const [bill] = await take(bob.queue('bills'), 1);
-      assert.equal(bill!.json(), { amount: 5 }, 'bob was given permission for a private queue');
-      assert.ok((await ana.queue('mail').info()).paused);
-      const [sale] = await take(ana.subscription('eu'), 1);
-      assert.equal(sale!.json(), { n: 10 });
-    } finally {
-      await node.close();
-    }
+    const [bill] = await take(bob.queue('bills'), 1);
+    assert.equal(bill!.json(), { amount: 5 }, 'bob was given permission for a private queue');
+    assert.ok((await ana.queue('mail').info()).paused);
+    const [sale] = await take(ana.subscription('eu'), 1);
+    assert.equal(sale!.json(), { n: 10 });
   }));
 
 test('a data directory of format 2 opens with its descriptions and changed owners, from a checkpoint and from the log', () =>
-  withTemporaryDirectory(async (data) => {
-    execFileSync('tar', ['-xzf', 'broker/test/compat/store-format-2.tgz', '-C', data]);
-    const node = await startNode(testNodeSettings(data, { maxFeatureLevel: 1 }));
-    try {
-      const nodes = node.addresses[0]!;
-      await using admin = await connect({ nodes, token: await adminToken(nodes, data) });
-      assert.is((await admin.cluster()).featureLevel, 2);
-      for (const name of ['checkpointed', 'logged']) {
-        for (const resource of [admin.queue(name), admin.topic(name), admin.subscription(name)]) {
-          const { owner, options } = await resource.info();
-          assert.equal([owner, options.description], ['bob', `Größe: ${name}`]);
-        }
-        for (const group of [admin.queue(name), admin.subscription(name)]) {
-          assert.equal((await take(group, 1))[0]!.json(), { name });
-        }
+  withOldStore('store-format-2', { date: '2026-12-26' }, async ({ admin }) => {
+    for (const name of ['checkpointed', 'logged']) {
+      for (const resource of [admin.queue(name), admin.topic(name), admin.subscription(name)]) {
+        const { owner, options } = await resource.info();
+        assert.equal([owner, options.description], ['bob', `Größe: ${name}`]);
       }
-    } finally {
-      await node.close();
+      for (const group of [admin.queue(name), admin.subscription(name)]) {
+        assert.equal((await take(group, 1))[0]!.json(), { name });
+      }
     }
   }));
 
 test('a data directory of feature level 3 opens with its key order, priorities, retained messages and MQTT sessions', () =>
-  withTemporaryDirectory(async (data) => {
-    execFileSync('tar', ['-xzf', 'broker/test/compat/store-format-2-level-3.tgz', '-C', data]);
-    const node = await startNode(
-      testNodeSettings(data, { listen: ['http://127.0.0.1:0', 'mqtt://127.0.0.1:0'] }),
-    );
-    try {
-      const [nodes, broker] = node.addresses as [string, string];
-      await using admin = await connect({ nodes, token: await adminToken(nodes, data) });
+  withOldStore(
+    'store-format-2-level-3',
+    { date: '2026-12-26', listen },
+    async ({ admin, addresses }) => {
+      const broker = addresses[1]!;
       for (const name of ['checkpointed', 'logged']) {
         const deliveries = await admin.messages.receive(name, { max: 3 });
         assert.is(deliveries.map(({ payload }) => payload).join(), 'urgent,first');
@@ -156,10 +102,8 @@ test('a data directory of feature level 3 opens with its key order, priorities, 
         await device.endAsync();
         assert.equal(got, [`${name}/set on`, `${name}/state off`]);
       }
-    } finally {
-      await node.close();
-    }
-  }));
+    },
+  ));
 
 /**
  * Points a paused webhook at a local server. Returns the first push, after checking its signature.
@@ -184,14 +128,10 @@ async function firstPush(queue: QueueClient): Promise<{ id: string; payload: unk
 }
 
 test('a data directory of feature level 4 opens with its results, schedules, webhooks and watch grants', () =>
-  withTemporaryDirectory(async (data) => {
-    execFileSync('tar', ['-xzf', 'broker/test/compat/store-format-2-level-4.tgz', '-C', data]);
-    const node = await startNode(
-      testNodeSettings(data, { maintenance: endlessHistory, webhookAllow: ['127.0.0.1'] }),
-    );
-    try {
-      const nodes = node.addresses[0]!;
-      await using admin = await connect({ nodes, token: await adminToken(nodes, data) });
+  withOldStore(
+    'store-format-2-level-4',
+    { date: '2026-12-26', maintenance: endlessHistory, webhookAllow: ['127.0.0.1'] },
+    async ({ admin }) => {
       const { grants } = await admin.grants.list();
       assert.equal(
         grants.map(({ username, pattern, rights }) => `${username} ${pattern} ${rights}`),
@@ -220,19 +160,15 @@ test('a data directory of feature level 4 opens with its results, schedules, web
         );
         assert.is((await firstPush(hook)).payload, name);
       }
-    } finally {
-      await node.close();
-    }
-  }));
+    },
+  ));
 
 test('a data directory of commit c4bb6b09 opens after kill -9 with its messages, results, schedules and MQTT sessions', () =>
-  withTemporaryDirectory(async (data) => {
-    execFileSync('tar', ['-xzf', 'broker/test/compat/store-c4bb6b09.tgz', '-C', data]);
-    const listen = ['http://127.0.0.1:0', 'mqtt://127.0.0.1:0'];
-    const node = await startNode(testNodeSettings(data, { maintenance: endlessHistory, listen }));
-    try {
-      const [nodes, broker] = node.addresses as [string, string];
-      await using admin = await connect({ nodes, token: await adminToken(nodes, data) });
+  withOldStore(
+    'store-c4bb6b09',
+    { date: '2026-12-27', maintenance: endlessHistory, listen },
+    async ({ admin, addresses }) => {
+      const broker = addresses[1]!;
       for (const [name, ackedId] of Object.entries({ checkpointed: '4-2', logged: '4-18' })) {
         const queue = admin.queue(name);
         assert.equal((await admin.messages.ended(ackedId)).result, { answer: name });
@@ -257,44 +193,30 @@ test('a data directory of commit c4bb6b09 opens after kill -9 with its messages,
         assert.equal(await device.payloads(1), ['off']);
         await device.disconnect();
       }
-      await waitUntil(
-        'the level rises',
-        async () => (await admin.cluster()).featureLevel === supportedFeatureLevel,
-      );
-    } finally {
-      await node.close();
-    }
-  }));
+    },
+  ));
 
 test('a data directory of feature level 5 opens after kill -9 with its grants, quotas, labels and moved dead letters', () =>
-  withTemporaryDirectory(async (data) => {
-    execFileSync('tar', ['-xzf', 'broker/test/compat/store-format-2-level-5.tgz', '-C', data]);
-    const node = await startNode(testNodeSettings(data));
-    try {
-      const nodes = node.addresses[0]!;
-      await using admin = await connect({ nodes, token: await adminToken(nodes, data) });
-      assert.ok((await admin.clusterSettings()).closed);
-      for (const name of ['checkpointed', 'logged']) {
-        const { deadTo, rate, labels } = (await admin.queue(name).info()).options;
-        assert.equal([deadTo, rate, labels], [`${name}-dead`, '1000/d', { team: name }]);
-        assert.is((await take(admin.queue(name), 1))[0]!.json(), 'waiting');
-        assert.is((await take(admin.queue(`${name}-dead`), 1))[0]!.json(), 'spoilt');
-        assert.is((await admin.users.info(name)).maxQueues, 3);
-        const mayPublish = async (path: string) =>
-          (
-            await admin.grants.explain({
-              username: name,
-              action: 'publish',
-              name: `${name}-fleet/${path}`,
-            })
-          ).decisions[0]!.allowed;
-        assert.equal(
-          [await mayPublish(`${name}/state`), await mayPublish('other/state')],
-          [true, false],
-        );
-      }
-    } finally {
-      await node.close();
+  withOldStore('store-format-2-level-5', { date: '2026-12-27' }, async ({ admin }) => {
+    assert.ok((await admin.clusterSettings()).closed);
+    for (const name of ['checkpointed', 'logged']) {
+      const { deadTo, rate, labels } = (await admin.queue(name).info()).options;
+      assert.equal([deadTo, rate, labels], [`${name}-dead`, '1000/d', { team: name }]);
+      assert.is((await take(admin.queue(name), 1))[0]!.json(), 'waiting');
+      assert.is((await take(admin.queue(`${name}-dead`), 1))[0]!.json(), 'spoilt');
+      assert.is((await admin.users.info(name)).maxQueues, 3);
+      const mayPublish = async (path: string) =>
+        (
+          await admin.grants.explain({
+            username: name,
+            action: 'publish',
+            name: `${name}-fleet/${path}`,
+          })
+        ).decisions[0]!.allowed;
+      assert.equal(
+        [await mayPublish(`${name}/state`), await mayPublish('other/state')],
+        [true, false],
+      );
     }
   }));
 
@@ -308,16 +230,10 @@ const rememberedByOthers = {
 };
 
 test('a data directory of commit e2a567f4 opens after kill -9, and its leases, dedup ids and webhook ids still count', () =>
-  withDirectoryOn('2026-12-27', async (data) => {
-    execFileSync('tar', ['-xzf', 'broker/test/compat/store-e2a567f4.tgz', '-C', data]);
-    const node = await startNode(testNodeSettings(data, { webhookAllow: ['127.0.0.1'] }));
-    try {
-      const nodes = node.addresses[0]!;
-      await using admin = await connect({ nodes, token: await adminToken(nodes, data) });
-      await waitUntil(
-        'the level rises',
-        async () => (await admin.cluster()).featureLevel === supportedFeatureLevel,
-      );
+  withOldStore(
+    'store-e2a567f4',
+    { date: '2026-12-27', webhookAllow: ['127.0.0.1'] },
+    async ({ admin }) => {
       assert.ok((await admin.clusterSettings()).closed);
       assert.ok(
         (await admin.queue('ids').send({ payload: 0, dedupId: '7' })).duplicate,
@@ -346,10 +262,8 @@ test('a data directory of commit e2a567f4 opens after kill -9, and its leases, d
         assert.equal((await hook.info()).webhookHeaderNames, ['x-api-key']);
         assert.equal(await firstPush(hook), { id: webhookId, payload: name });
       }
-    } finally {
-      await node.close();
-    }
-  }));
+    },
+  ));
 
 /**
  * The values that commit 8cfcedac gave its clients: a lease token, the UUID of a waiting job, and
@@ -369,18 +283,11 @@ const issuedByLevel6 = {
 };
 
 test('a data directory of commit 8cfcedac opens after kill -9 with its unique jobs, $share groups and deleted users', () =>
-  withDirectoryOn('2026-12-28T09:45Z', async (data) => {
-    execFileSync('tar', ['-xzf', 'broker/test/compat/store-8cfcedac.tgz', '-C', data]);
-    const node = await startNode(
-      testNodeSettings(data, { listen: ['http://127.0.0.1:0', 'mqtt://127.0.0.1:0'] }),
-    );
-    try {
-      const [nodes, broker] = node.addresses as [string, string];
-      await using admin = await connect({ nodes, token: await adminToken(nodes, data) });
-      await waitUntil(
-        'the level rises',
-        async () => (await admin.cluster()).featureLevel === supportedFeatureLevel,
-      );
+  withOldStore(
+    'store-8cfcedac',
+    { date: '2026-12-28T09:45Z', listen },
+    async ({ admin, nodes, addresses }) => {
+      const broker = addresses[1]!;
       for (const [name, { lease, uuid, accessKeyId }] of Object.entries(issuedByLevel6)) {
         const login = { username: name, password: 'long password' };
         await using user = await connect({
@@ -416,19 +323,14 @@ test('a data directory of commit 8cfcedac opens after kill -9 with its unique jo
           .catch((error) => error);
         assert.is(refusal.code, 'user_exists');
       }
-    } finally {
-      await node.close();
-    }
-  }));
+    },
+  ));
 
 test('a data directory of feature level 7 opens after kill -9 with its limits, taken-back jobs, blocks and packed keys', () =>
-  withDirectoryOn('2026-12-29T06:00Z', async (data) => {
-    execFileSync('tar', ['-xzf', 'broker/test/compat/store-format-2-level-7.tgz', '-C', data]);
-    const node = await startNode(testNodeSettings(data, { partitions: 256 }));
-    try {
-      const nodes = node.addresses[0]!;
-      const token = await adminToken(nodes, data);
-      await using admin = await connect({ nodes, token });
+  withOldStore(
+    'store-format-2-level-7',
+    { date: '2026-12-29T06:00Z', partitions: 256 },
+    async ({ admin, token, nodes }) => {
       const { historyMs, historyBytes } = await admin.clusterSettings();
       assert.equal([historyMs, historyBytes], [86_400_000, 16 * 2 ** 20]);
       for (const [name, scheduled] of Object.entries({ checkpointed: 4_200, logged: 2_000 })) {
@@ -450,137 +352,92 @@ test('a data directory of feature level 7 opens after kill -9 with its limits, t
         });
         assert.match(await retry.text(), '"duplicate":true');
       }
-    } finally {
-      await node.close();
-    }
-  }));
+    },
+  ));
 
 test('a data directory of commit 53d98636 opens after kill -9 with its jobs by id, limits by key and times to live', () =>
-  withDirectoryOn('2026-12-29T13:50Z', async (data) => {
-    execFileSync('tar', ['-xzf', 'broker/test/compat/store-53d98636.tgz', '-C', data]);
-    const node = await startNode(testNodeSettings(data));
-    try {
-      const nodes = node.addresses[0]!;
-      await using admin = await connect({ nodes, token: await adminToken(nodes, data) });
-      await waitUntil(
-        'the level rises',
-        async () => (await admin.cluster()).featureLevel === supportedFeatureLevel,
+  withOldStore('store-53d98636', { date: '2026-12-29T13:50Z' }, async ({ admin }) => {
+    for (const name of ['checkpointed', 'logged']) {
+      const queue = admin.queue(name);
+      const jobs = await Promise.all(['hung', 'unwanted', 'later'].map((id) => queue.find(id)));
+      assert.equal(
+        jobs.map((job) => job?.state),
+        ['dead', 'dropped', 'scheduled'],
       );
-      for (const name of ['checkpointed', 'logged']) {
-        const queue = admin.queue(name);
-        const jobs = await Promise.all(['hung', 'unwanted', 'later'].map((id) => queue.find(id)));
-        assert.equal(
-          jobs.map((job) => job?.state),
-          ['dead', 'dropped', 'scheduled'],
-        );
-        assert.ok((await queue.send({ payload: 'again', dedupId: 'later' })).duplicate);
-        const leased = await admin.messages.receive(name, { max: 3 });
-        assert.equal(leased.map(({ payload }) => payload).sort(), ['a1', 'b1']);
-        assert.is((await admin.queue(`${name}-ttl`).info()).counts.ready, 2);
-      }
-    } finally {
-      await node.close();
+      assert.ok((await queue.send({ payload: 'again', dedupId: 'later' })).duplicate);
+      const leased = await admin.messages.receive(name, { max: 3 });
+      assert.equal(leased.map(({ payload }) => payload).sort(), ['a1', 'b1']);
+      assert.is((await admin.queue(`${name}-ttl`).info()).counts.ready, 2);
     }
   }));
 
 test('a data directory of commit dbfc4a4f opens after kill -9 with its rule of postponement, repaired jobs and lifetimes', () =>
-  withDirectoryOn('2026-12-30T13:00Z', async (data) => {
-    execFileSync('tar', ['-xzf', 'broker/test/compat/store-dbfc4a4f.tgz', '-C', data]);
-    const node = await startNode(testNodeSettings(data));
-    try {
-      const nodes = node.addresses[0]!;
-      await using admin = await connect({ nodes, token: await adminToken(nodes, data) });
-      await waitUntil(
-        'the level rises',
-        async () => (await admin.cluster()).featureLevel === supportedFeatureLevel,
-      );
+  withOldStore('store-dbfc4a4f', { date: '2026-12-30T13:00Z' }, async ({ admin }) => {
+    for (const name of ['checkpointed', 'logged']) {
+      const builds = admin.queue(`${name}-builds`);
+      const { postponed, ready, rule } = await builds.postponement();
+      assert.equal([postponed, ready, rule?.search], [3, 1, 'json.project:7']);
 
-      for (const name of ['checkpointed', 'logged']) {
-        const builds = admin.queue(`${name}-builds`);
-        const { postponed, ready, rule } = await builds.postponement();
-        assert.equal([postponed, ready, rule?.search], [3, 1, 'json.project:7']);
+      const throttled = await admin.queue(`${name}-paced`).postponement();
+      assert.equal([throttled.postponed + throttled.ready, throttled.rule?.rate], [3, '1/h']);
 
-        const throttled = await admin.queue(`${name}-paced`).postponement();
-        assert.equal([throttled.postponed + throttled.ready, throttled.rule?.rate], [3, '1/h']);
-
-        const jobs = admin.queue(`${name}-jobs`);
-        const { options, counts } = await jobs.info();
-        assert.equal([options.deadTtlMs, options.lateAfterMs], [86_400_000, 5_000]);
-        assert.equal([counts.ready, counts.dead], [3, 1]);
-        for (const dedupId of ['redriven', 'corrected']) {
-          assert.ok((await jobs.send({ payload: 'again', dedupId })).duplicate, dedupId);
-        }
-
-        // The messages are older than this, and follow their queue's time to live.
-        await jobs.update({ ttlMs: 60_000 });
-        await waitUntil('the jobs expire', async () => (await jobs.info()).counts.expired === 3);
+      const jobs = admin.queue(`${name}-jobs`);
+      const { options, counts } = await jobs.info();
+      assert.equal([options.deadTtlMs, options.lateAfterMs], [86_400_000, 5_000]);
+      assert.equal([counts.ready, counts.dead], [3, 1]);
+      for (const dedupId of ['redriven', 'corrected']) {
+        assert.ok((await jobs.send({ payload: 'again', dedupId })).duplicate, dedupId);
       }
-    } finally {
-      await node.close();
+
+      // The messages are older than this, and follow their queue's time to live.
+      await jobs.update({ ttlMs: 60_000 });
+      await waitUntil('the jobs expire', async () => (await jobs.info()).counts.expired === 3);
     }
   }));
 
 test('a data directory of commit 3654ef45 opens after kill -9 with its rules with conditions, holds and incidents', () =>
-  withDirectoryOn('2026-12-31T16:00Z', async (data) => {
-    execFileSync('tar', ['-xzf', 'broker/test/compat/store-3654ef45.tgz', '-C', data]);
-    const node = await startNode(testNodeSettings(data));
-    try {
-      const nodes = node.addresses[0]!;
-      await using admin = await connect({ nodes, token: await adminToken(nodes, data) });
-      await waitUntil(
-        'the level rises',
-        async () => (await admin.cluster()).featureLevel === supportedFeatureLevel,
-      );
-      const nextProjects = async (name: string, max: number) => {
-        const queue = admin.queue<{ project: number }>(name);
-        const batch = await queue.receiveBatch({ max, waitMs: 20_000 });
-        return batch.map((message) => message.json().project);
-      };
+  withOldStore('store-3654ef45', { date: '2026-12-31T16:00Z' }, async ({ admin }) => {
+    const nextProjects = async (name: string, max: number) => {
+      const queue = admin.queue<{ project: number }>(name);
+      const batch = await queue.receiveBatch({ max, waitMs: 20_000 });
+      return batch.map((message) => message.json().project);
+    };
 
-      for (const name of ['checkpointed', 'logged']) {
-        const { postponed, rule } = await admin.queue(`${name}-idle`).postponement();
-        assert.is(postponed, 3);
-        assert.equal([rule?.or, rule?.whenIdle, rule?.maxLeased], [['json.project:9'], true, 2]);
-        assert.equal(await nextProjects(`${name}-idle`, 1), [8]);
-        assert.equal(await nextProjects(`${name}-idle`, 3), [7, 9]);
+    for (const name of ['checkpointed', 'logged']) {
+      const { postponed, rule } = await admin.queue(`${name}-idle`).postponement();
+      assert.is(postponed, 3);
+      assert.equal([rule?.or, rule?.whenIdle, rule?.maxLeased], [['json.project:9'], true, 2]);
+      assert.equal(await nextProjects(`${name}-idle`, 1), [8]);
+      assert.equal(await nextProjects(`${name}-idle`, 3), [7, 9]);
 
-        const throttled = await admin.queue(`${name}-paced`).postponement();
-        assert.equal([throttled.postponed, throttled.rule?.rate], [3, '1/h']);
+      const throttled = await admin.queue(`${name}-paced`).postponement();
+      assert.equal([throttled.postponed, throttled.rule?.rate], [3, '1/h']);
 
-        assert.equal(await nextProjects(`${name}-held`, 3), [8]);
-        assert.equal(await admin.queue(`${name}-held`).retry({ postponed: true }), { retried: 2 });
+      assert.equal(await nextProjects(`${name}-held`, 3), [8]);
+      assert.equal(await admin.queue(`${name}-held`).retry({ postponed: true }), { retried: 2 });
 
-        // Only a part of this flood was staged.
-        const flood = admin.queue(`${name}-flood`);
-        assert.is((await flood.postponement()).postponed, 1_199);
-        let delivered = 0;
-        await waitUntil('the whole flood is delivered', async () => {
-          delivered += (await nextProjects(flood.name, 100)).length;
-          return delivered === 1_199;
-        });
+      // Only a part of this flood was staged.
+      const flood = admin.queue(`${name}-flood`);
+      assert.is((await flood.postponement()).postponed, 1_199);
+      let delivered = 0;
+      await waitUntil('the whole flood is delivered', async () => {
+        delivered += (await nextProjects(flood.name, 100)).length;
+        return delivered === 1_199;
+      });
 
-        const [incident] = await admin.queue(`${name}-failing`).incidents();
-        assert.is(incident?.kind, 'failing');
-        assert.match(incident!.since, '2026-12-31T15:');
-        assert.match(JSON.stringify(incident), 'no licence');
-      }
-    } finally {
-      await node.close();
+      const [incident] = await admin.queue(`${name}-failing`).incidents();
+      assert.is(incident?.kind, 'failing');
+      assert.match(incident!.since, '2026-12-31T15:');
+      assert.match(JSON.stringify(incident), 'no licence');
     }
   }));
 
 test('a data directory of commit 87ad01de opens after kill -9 with its kept ids, earlier rules and options', () =>
-  withDirectoryOn('2027-01-02T20:30Z', async (data) => {
-    execFileSync('tar', ['-xzf', 'broker/test/compat/store-87ad01de.tgz', '-C', data]);
-    const node = await startNode(testNodeSettings(data, { maintenance: endlessHistory }));
-    try {
-      const nodes = node.addresses[0]!;
-      await using admin = await connect({ nodes, token: await adminToken(nodes, data) });
+  withOldStore(
+    'store-87ad01de',
+    { date: '2027-01-02T20:30Z', maintenance: endlessHistory },
+    async ({ admin, nodes }) => {
       await using ana = await connect({ nodes, token: await userToken(nodes) });
-      await waitUntil(
-        'the level rises',
-        async () => (await admin.cluster()).featureLevel === supportedFeatureLevel,
-      );
 
       // Ana has sent all jobs. She and bo may only publish to these private queues.
       const sendAgain = async (queue: string, dedupId: string) => {
@@ -624,18 +481,14 @@ test('a data directory of commit 87ad01de opens after kill -9 with its kept ids,
         news.map((message) => message.json()),
         [1, 2, 'checkpointed', 'logged'],
       );
-    } finally {
-      await node.close();
-    }
-  }));
+    },
+  ));
 
 test('a data directory of commit 2de6c24a opens after kill -9 with the owners of its ids, its moved jobs and its rates', () =>
-  withDirectoryOn('2027-01-04T15:10Z', async (data) => {
-    execFileSync('tar', ['-xzf', 'broker/test/compat/store-2de6c24a.tgz', '-C', data]);
-    const node = await startNode(testNodeSettings(data, { maintenance: endlessHistory }));
-    try {
-      const nodes = node.addresses[0]!;
-      await using admin = await connect({ nodes, token: await adminToken(nodes, data) });
+  withOldStore(
+    'store-2de6c24a',
+    { date: '2027-01-04T15:10Z', maintenance: endlessHistory },
+    async ({ admin, nodes }) => {
       await using ana = await connect({ nodes, token: await userToken(nodes) });
       await using bo = await connect({ nodes, token: await userToken(nodes, 'bo') });
 
@@ -663,9 +516,69 @@ test('a data directory of commit 2de6c24a opens after kill -9 with the owners of
 
       // The clean stop has stored that two jobs have used up this rule's rate.
       assert.equal(await admin.queue('checkpointed-paced').receiveBatch({ waitMs: 200 }), []);
-    } finally {
-      await node.close();
-    }
-  }));
+    },
+  ));
+
+/** The lease that commit e83e3f80 gave a consumer for the job `running`. */
+const runningLeases = {
+  checkpointed: '1.25.61.2.9.1.1.7671003947103952.3e89e2a0fe89de96',
+  logged: '4.53.46.2.9.1.2.6237365257866016.84fc5706fea00ca9',
+};
+
+/** A service token from commit e83e3f80. It may only publish to `logged-jobs`. */
+const serviceToken =
+  'eyJhbGciOiJFZERTQSIsInR5cCI6IkpXVCIsImtpZCI6InVnU0tOQXZjUF9ZSSJ9.eyJzdWIiOiJhbmEiLCJzaWQiOiIya0IzeHUzbGJyRzcyQzBDWi0wbWRRIiwiZXhwIjoxODA3MjIyMDQ5LCJhdWQiOiJkYzk5ZDRmMy04ZGYyLTQyMDMtOWE3MC1kMjk4Njg2NGQwYjQiLCJpc3MiOiJjaGFzcXVpIn0.wi0_V-j7BVKnoVR5lgsOBDOhY9R7Ul5CZQrE7LV_YeIZZVhvDM7YZ_HT4GfY3f8fGWF4Ml3W4v0LODnudgJdBw';
+
+// Release 0.9.0 wrote this store. Besides the things below, it has the shop of old-shop.ts.
+test('a data directory of commit e83e3f80 opens after kill -9 with its jobs, rules, tokens, MQTT sessions and incidents', () =>
+  withOldStore(
+    'store-e83e3f80',
+    { date: '2027-01-08T22:10Z', listen, webhookAllow: ['127.0.0.1'] },
+    async ({ admin, nodes, addresses }) => {
+      await expectWholeShop(nodes);
+      await using ana = await connect({ nodes, token: await userToken(nodes) });
+
+      for (const [name, lease] of Object.entries(runningLeases)) {
+        const jobs = ana.queue(`${name}-jobs`);
+        const { deadTo, keepAckedIds, labels } = (await jobs.info()).options;
+        assert.equal([deadTo, keepAckedIds, labels], [`${name}-dead`, true, { team: name }]);
+        const settled = await ana.messages.settle(jobs.name, { ack: [lease], late: true });
+        assert.equal(settled.results, [{ outcome: 'acked' }]);
+        const again = await jobs.send({ payload: 0, dedupId: 'acked' }, { wait: true });
+        assert.equal([again.duplicate, again.result], [true, 'done']);
+        assert.is((await jobs.find('cancelled'))?.state, 'dropped');
+        assert.is((await jobs.find('later'))?.state, 'scheduled');
+        assert.is((await take(jobs, 2)).map((job) => job.json()).join(), 'urgent,ordinary');
+
+        const [letter] = (await ana.queue(deadTo!).browse()).messages;
+        await ana.queues.copyMessages(deadTo!, { to: jobs.name, ids: [letter!.id] });
+        assert.is((await jobs.find('moved'))?.state, 'ready');
+
+        const { postponed, rule } = await ana.queue(`${name}-paced`).postponement();
+        assert.equal([postponed, rule?.whenIdle, rule?.maxLeased], [3, true, 2]);
+
+        const hook = ana.queue(`${name}-hook`);
+        assert.equal((await hook.info()).webhookHeaderNames, ['x-api-key']);
+        assert.is((await firstPush(hook)).payload, name);
+
+        const session = { ...mqttLogin, clientId: name, clean: false };
+        const device = await new PacketClient(addresses[1]!, 4).connect(session);
+        assert.equal([device.connack.sessionPresent, await device.payloads(1)], [true, ['"on"']]);
+        await device.subscribe(`${name}-lamp/state`);
+        assert.equal(await device.payloads(1), ['"off"']);
+        await device.disconnect();
+      }
+
+      await using producer = await connect({ nodes, token: serviceToken });
+      assert.ok(
+        (await producer.queue('logged-jobs').send({ payload: 0, dedupId: 'later' })).duplicate,
+      );
+      assert.is((await admin.users.info('bo')).maxQueues, 3);
+
+      const [incident] = await ana.queue('failing').incidents();
+      assert.equal([incident?.kind, incident?.since], ['failing', '2027-01-08T22:06:34.589Z']);
+      assert.match(JSON.stringify(incident), '15 dead letters: no licence.');
+    },
+  ));
 
 test.run();

@@ -1,9 +1,8 @@
 import type { FeedMessage as FeedMessageJson } from '../../../proto/http/feeds.ts';
 import { decodeUtf8, joinBytes } from '../../../proto/shared/bytes.ts';
 import { jobNameOf } from '../../../proto/shared/text/job-name-header.ts';
-import { parseWithBigints } from '../../../proto/shared/text/json/json-format.ts';
+import { reviveBigint } from '../../../proto/shared/text/json/json-format.ts';
 import { knownOptions } from '../unknown-option-checks.ts';
-import { makeAssignable } from './assignable-getters.ts';
 import { isRawPayload, payloadBytes } from './payload-bytes.ts';
 
 /** The fields that every message from the broker has. */
@@ -18,18 +17,9 @@ export class PublishedMessage<Payload = unknown> {
   /** The parsed payload, if it came as bytes. */
   #parsed: unknown;
 
-  static {
-    makeAssignable(PublishedMessage.prototype, ['name', 'dedupId', 'priority']);
-  }
-
   /** Makes `json()` return the value that a schema made of the payload. */
   static keepChecked(message: PublishedMessage, value: unknown): void {
     message.#checked = { value };
-  }
-
-  /** The message's `dedupId`, even if the program has assigned that property. */
-  static dedupIdOf(message: PublishedMessage): string | undefined {
-    return message.#json.dedupId;
   }
 
   /**
@@ -106,7 +96,9 @@ export class PublishedMessage<Payload = unknown> {
       return this.#checked.value as T;
     }
     if (bigint) {
-      return parseWithBigints(this.text()) as T;
+      const text = this.text();
+      // A reviver is slow, and only an integer of 16 digits or more needs it.
+      return JSON.parse(text, /\d{16}/.test(text) ? reviveBigint : undefined) as T;
     }
     const { payload } = this.#json;
     if (payload !== undefined && !isRawPayload(payload)) {

@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { jsonText } from '../../../../broker/test/rig/samples/json-text-arbitrary.ts';
-import { compactJson, parseWithBigints, prettyJson } from './json-format.ts';
+import { compactJson, prettyJson, reviveBigint } from './json-format.ts';
 
 const order = '{"id":1,"lines":[{"sku":"a","tags":[]},{"sku":"b"}],"ship":{"to":{"city":"Cusco"}}}';
 
@@ -33,11 +33,10 @@ test('values below the wanted depth are shown as their size', () => {
 test('integers that a number cannot hold become bigint, and nothing else does', () => {
   const json =
     '{"a":[1234567890123456789,-9007199254740992,12345678901234567890.5,1e30],"1234567890123456789":"1234567890123456789"}';
-  assert.equal(parseWithBigints(json), {
+  assert.equal(JSON.parse(json, reviveBigint), {
     a: [1234567890123456789n, -9007199254740992n, Number('12345678901234567890.5'), 1e30],
     '1234567890123456789': '1234567890123456789',
   });
-  assert.throws(() => parseWithBigints('{"a":12345678901234567890,}'), SyntaxError);
 });
 
 test.run();

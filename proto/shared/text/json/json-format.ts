@@ -72,24 +72,12 @@ function measure(
   return { end, size };
 }
 
-/**
- * The value of JSON text; integers that a number cannot hold exactly become `bigint`. @throws
- * SyntaxError
- */
-export function parseWithBigints(json: string): unknown {
-  const value = JSON.parse(json);
-  if (!/\d{16}/.test(json)) {
-    return value;
-  }
-  // Node 20 does not tell a reviver how a number was written: long integers go through the parser
-  // as strings with a prefix.
-  const prefix = `bigint ${Math.random()} `;
-  const isLong = (token: string): boolean =>
-    /^-?\d{16,}$/.test(token) && !Number.isSafeInteger(Number(token));
-  const prefixed = [...jsonTokensOf(encodeUtf8(json))].map((token) =>
-    isLong(token) ? `"${prefix}${token}"` : token,
-  );
-  return JSON.parse(prefixed.join(''), (_name, each) =>
-    typeof each === 'string' && each.startsWith(prefix) ? BigInt(each.slice(prefix.length)) : each,
-  );
+/** A reviver for `JSON.parse`. Integers that a number cannot hold exactly become `bigint`. */
+export function reviveBigint(
+  _name: string,
+  value: unknown,
+  context?: { source?: string },
+): unknown {
+  const source = context?.source ?? '';
+  return !Number.isSafeInteger(value) && /^-?\d+$/.test(source) ? BigInt(source) : value;
 }

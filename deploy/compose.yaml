@@ -35,7 +35,7 @@ x-settings: &settings
 
 x-zookeeper: &zookeeper
   # 3.9.4 or newer: older ones can lose confirmed writes.
-  image: zookeeper:3.9.6
+  image: zookeeper:3.9.7
   restart: unless-stopped
   healthcheck:
     test: [CMD, zkServer.sh, status]

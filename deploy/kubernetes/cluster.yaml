@@ -184,7 +184,7 @@ spec:
       containers:
         - name: zookeeper
           # 3.9.4 or newer: older ones can lose confirmed writes.
-          image: zookeeper:3.9.6
+          image: zookeeper:3.9.7
           env:
             - name: ZOO_MY_ID
               valueFrom: { fieldRef: { fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']" } }

@@ -46,7 +46,7 @@ jobs:
       LANG: C.UTF-8
       CHASQUI_INSTALL: 'yes'
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
           persist-credentials: false
@@ -55,7 +55,7 @@ jobs:
       - name: Install the basic tools that the image lacks
         run: apt-get update && apt-get install --yes --no-install-recommends iproute2 jq less procps
       - name: Install micromamba, with which the tests get MySQL
-        uses: mamba-org/setup-micromamba@v2
+        uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
       - run: npm run test:full -- --subject ${{ matrix.subject }}
@@ -72,7 +72,7 @@ jobs:
       LANG: C.UTF-8
       CHASQUI_INSTALL: 'yes'
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
           persist-credentials: false

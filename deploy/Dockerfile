@@ -1,7 +1,7 @@
 # docker build -f deploy/Dockerfile -t chasqui .
 
-FROM debian:trixie-slim AS build
-RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates npm libatomic1
+FROM node:26-trixie-slim AS build
+RUN apt-get update && apt-get install -y --no-install-recommends libatomic1
 WORKDIR /build
 COPY . .
 # The image contains the release archive for this processor, with its own Node.

@@ -34,10 +34,7 @@ export async function loadBundle(): Promise<Program | undefined> {
  */
 function nameOriginsInStackTraces(): void {
   const format = Error.prepareStackTrace;
-  const locationPattern = new RegExp(
-    `${directory.href.replace(/\W/g, '\\$&')}([\\w.-]+):(\\d+):\\d+`,
-    'g',
-  );
+  const locationPattern = new RegExp(`${RegExp.escape(directory.href)}([\\w.-]+):(\\d+):\\d+`, 'g');
   Error.prepareStackTrace = (error, calls) =>
     String(format(error, calls)).replace(
       locationPattern,
@@ -46,14 +43,15 @@ function nameOriginsInStackTraces(): void {
 }
 
 function originOf(file: string, line: number): string | undefined {
+  let table: LineTable;
   try {
-    if (!tables.has(file)) {
-      tables.set(file, JSON.parse(readFileSync(new URL(`${file}.lines`, directory), 'utf8')));
-    }
+    table = tables.getOrInsertComputed(file, () =>
+      JSON.parse(readFileSync(new URL(`${file}.lines`, directory), 'utf8')),
+    );
   } catch {
     return undefined; // An upgrade has replaced the bundle under this process.
   }
-  const { sources, lines } = tables.get(file)!;
+  const { sources, lines } = table;
   const origin = lines[line - 1];
   return origin ? `${new URL(sources[origin[0]]!, directory)}:${origin[1]}` : undefined;
 }

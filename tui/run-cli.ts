@@ -4,7 +4,6 @@ import { CommandError } from './commands/command-error.ts';
 import type { ParsedCommandLine } from './commands/parse-arguments.ts';
 import { reportError } from './commands/print/report-error.ts';
 import { commandNames, loadCommands, loadCommandsForHelp, nouns } from './commands/registry.ts';
-import { exitWithLauncher } from './commands/shell/nodejs-version.ts';
 import { processShell } from './commands/shell/process-shell.ts';
 import { ClosedPipe, canOpenScreen, type Shell } from './commands/shell/shell.ts';
 import { safeLines } from './text/safe-text.ts';
@@ -78,7 +77,6 @@ async function parse(argv: readonly string[], columns: number): Promise<ParsedCo
 
 /** The CLI's entry point. Runs the command, then exits the process. */
 export async function main(): Promise<void> {
-  exitWithLauncher();
   process.exit(await runCli(process.argv.slice(2), processShell()));
 }
 

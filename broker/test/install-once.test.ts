@@ -1,9 +1,18 @@
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  realpathSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { join, resolve } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { installScript } from './readme/install-program.ts';
 import { processIsAlive } from './rig/process-is-alive.ts';
 import { withTemporaryDirectory } from './rig/temporary-directory.ts';
 import { waitUntil } from './rig/wait-until.ts';
@@ -41,77 +50,114 @@ test('a Ctrl-C ends the installation at once, and does not begin it again', () =
     assert.is(begun().length, 1);
   }));
 
-/**
- * Runs the installation in an empty directory, on a machine that claims to have these properties of
- * `process`.
- */
-function installOn(directory: string, machine: object, npm = 'process.exit(1)', before = '') {
+/** An option of Node that runs `code` before the program. */
+const preloading = (code: string) => `--import=data:text/javascript,${encodeURIComponent(code)}`;
+const pretend = (name: string, value: unknown) =>
+  `Object.defineProperty(process, '${name}', { value: ${JSON.stringify(value)} })`;
+
+const oldNode = `Object.defineProperty(process.versions, 'node', { value: '25.9.0' })`;
+const oldNodeSentence =
+  'chasqui: Node 25.9.0 is too old: install Node 26 or newer from https://nodejs.org.';
+const smallIcu = `${pretend('config', { variables: { icu_small: true } })};
+  Intl.Collator.supportedLocalesOf = () => []`;
+
+/** Runs the installation in `directory` with an npm that fails. `before` changes the machine. */
+function install(directory: string, before: string, variables: NodeJS.ProcessEnv = {}) {
   copyFileSync('package-lock.json', join(directory, 'package-lock.json'));
-  writeFileSync(join(directory, 'npm.cjs'), npm);
-  const program = `${before};
-    for (const [name, value] of Object.entries(${JSON.stringify(machine)})) Object.defineProperty(process, name, { value });
-    require(${JSON.stringify(resolve('deploy/build/install-once.cjs'))});`;
-  const env = { ...process.env, npm_execpath: join(directory, 'npm.cjs') };
-  return spawnSync(process.execPath, ['-e', program], { cwd: directory, env, encoding: 'utf8' });
+  writeFileSync(join(directory, 'npm.cjs'), 'process.exit(1)');
+  const env = { ...process.env, npm_execpath: join(directory, 'npm.cjs'), ...variables };
+  const args = [preloading(before), resolve('deploy/build/install-once.cjs'), '--unless-installed'];
+  return spawnSync(process.execPath, args, { cwd: directory, env, encoding: 'utf8' });
 }
 
-test('Windows, and an old Node on a platform without a download, are refused first and in one sentence', () =>
+const runCommand = (before: string, ...args: string[]) =>
+  spawnSync(process.execPath, [preloading(before), 'dist/tui/main.js', ...args], {
+    encoding: 'utf8',
+  });
+
+test('the installation refuses Windows in one sentence', () =>
   withTemporaryDirectory(async (directory) => {
-    const onWindows = installOn(directory, { platform: 'win32' });
-    assert.match(
-      onWindows.stderr,
-      /^chasqui: Chasqui does not run on Windows itself: use WSL 2 .*\n$/,
+    const { status, stderr } = install(directory, pretend('platform', 'win32'));
+    assert.match(stderr, /^chasqui: Chasqui does not run on Windows itself: use WSL 2 .*\n$/);
+    assert.is(status, 1);
+  }));
+
+test('the installation and the command refuse an older Node, or a small ICU, in the same sentence', () =>
+  withTemporaryDirectory(async (directory) => {
+    const cases = [
+      [oldNode, oldNodeSentence],
+      [smallIcu, /^chasqui: This Node has only a small ICU: install .*\n$/],
+    ] as const;
+    for (const [machine, sentence] of cases) {
+      const installation = install(directory, machine);
+      const command = runCommand(machine, '--version');
+      assert.match(installation.stderr, sentence);
+      assert.is(command.stderr, installation.stderr.replace('\n', ' (failure)\n'));
+      assert.equal([installation.status, command.status], [1, 1]);
+    }
+  }));
+
+test('a service needs Node 26, but no full ICU', () => {
+  assert.match(runCommand(oldNode, 'serve', '--help').stderr, oldNodeSentence);
+  assert.is(runCommand(smallIcu, 'serve', '--help').status, 0);
+});
+
+/** Gives `directory` the tools and the downloaded Node of a clone of 0.9.0. Returns that Node. */
+function addDownloadedNode(directory: string): string {
+  const modules = join(realpathSync(directory), 'node_modules');
+  mkdirSync(join(modules, '@biomejs'), { recursive: true });
+  mkdirSync(join(modules, '.bin'));
+  installScript(join(modules, 'node/bin'), 'node', '#!/bin/sh\necho downloaded\n');
+  symlinkSync('../node/bin/node', join(modules, '.bin/node'));
+  return join(modules, 'node/bin/node');
+}
+
+test("the installation checks the user's Node, not the one that 0.9.0 has downloaded, and then unlinks that", () =>
+  withTemporaryDirectory(async (directory) => {
+    const onDownloaded = pretend('execPath', addDownloadedNode(directory));
+    const link = join(directory, 'node_modules/.bin/node');
+    installScript(
+      directory,
+      'old-node',
+      `#!/bin/sh\nexec "${process.execPath}" "${preloading(oldNode)}" "$@"\n`,
     );
-    const onOldNode = installOn(directory, { arch: 'arm', versions: { node: '20.18.1' } });
-    assert.match(
-      onOldNode.stderr,
-      /^chasqui: Node 20.18.1 is too old, .*-arm: install Node 26 or newer.\n$/,
-    );
-    assert.equal([onWindows.status, onOldNode.status], [1, 1]);
+
+    const refused = install(directory, onDownloaded, {
+      npm_node_execpath: join(directory, 'old-node'),
+    });
+    assert.is(refused.stderr, `${oldNodeSentence}\n`);
+    assert.ok(existsSync(link));
+
+    const accepted = install(directory, onDownloaded, { npm_node_execpath: process.execPath });
+    assert.equal([accepted.status, accepted.stderr], [0, '']);
+    assert.not(existsSync(link));
+  }));
+
+test("the launcher runs an archive on its own Node, and a clone on the system's", () =>
+  withTemporaryDirectory(async (directory) => {
+    addDownloadedNode(directory);
+    copyFileSync('chasqui', join(directory, 'chasqui'));
+    installScript(join(directory, 'dist/tui'), 'main.js', '');
+    installScript(join(directory, 'bin'), 'node', '#!/bin/sh\necho system\n');
+    const launch = (PATH: string) =>
+      spawnSync(join(directory, 'chasqui'), { env: { PATH }, encoding: 'utf8' });
+    assert.is(launch(join(directory, 'bin')).stdout, 'downloaded\n');
+
+    writeFileSync(join(directory, 'package-lock.json'), '{}');
+
+    assert.is(launch(join(directory, 'bin')).stdout, 'system\n');
+    assert.match(launch(directory).stderr, /^chasqui: Node is not on the PATH: install .*\n$/);
   }));
 
 test('a glibc that is too old for SQLite is named first', () =>
   withTemporaryDirectory(async (directory) => {
     const report = `process.report.getReport = () => ({ header: { glibcVersionRuntime: '2.4' } })`;
-    const { stderr } = installOn(directory, {}, undefined, report);
+    const { stderr } = install(directory, report);
     assert.match(
       stderr,
       /^chasqui: SQLite needs glibc 2.34, and this system has 2.4: run the broker in the container/,
     );
   }));
-
-test('a command on a Node without ICU data looks for another Node, and says so if there is none', () => {
-  const smallIcu = `Object.defineProperty(process, 'config', { value: { variables: { icu_small: true } } });
-    Intl.Collator.supportedLocalesOf = () => []`;
-  const args = [
-    '--import',
-    `data:text/javascript,${encodeURIComponent(smallIcu)}`,
-    'dist/tui/main.js',
-    '--version',
-  ];
-  const env = { ...process.env, CHASQUI_SECOND_NODE: '1' };
-  assert.match(
-    spawnSync(process.execPath, args, { env, encoding: 'utf8' }).stderr,
-    'needs a Node with full ICU',
-  );
-});
-
-test('a download of Node with a wrong checksum is not unpacked', () =>
-  withTemporaryDirectory(async (directory) => {
-    const npm = `
-      const [verb, spec, , target] = process.argv.slice(2);
-      if (verb === 'pack') require('node:fs').writeFileSync(target + '/' + spec.replace('@', '-') + '.tgz', 'other');`;
-    assert.match(installOn(directory, {}, npm).stderr, 'has a wrong checksum');
-    assert.equal(readdirSync(join(directory, 'node_modules/node')), []);
-  }));
-
-test('no script of the package starts npm, whose Node an installation may delete', () => {
-  const { scripts } = JSON.parse(readFileSync('package.json', 'utf8'));
-  assert.equal(
-    Object.values<string>(scripts).filter((script) => /\bnp[mx] /.test(script)),
-    [],
-  );
-});
 
 test('the lock file keeps npm from running node-gyp for SQLite, which comes compiled', () => {
   const { packages } = JSON.parse(readFileSync('package-lock.json', 'utf8'));

@@ -3,22 +3,13 @@
 //   --unless-installed  accepts a node_modules that the user filled with npm install
 const { createHash } = require('node:crypto');
 const { existsSync, readFileSync, renameSync, rmSync, writeFileSync } = require('node:fs');
-const { join } = require('node:path');
-const { checkLibatomic, downloadNode } = require('./download-node.cjs');
-const { installPackages, keepOnlyPlatform, linkNode, scalar } = require('./install-runtime.cjs');
-const {
-  exitUnlessSupported,
-  needsDownload,
-  nodeVersion,
-  thisMachine,
-  warnOfOldGlibc,
-} = require('./platforms.cjs');
+const { join, resolve } = require('node:path');
+const { exitUnlessSupported, platform, warnOfOldGlibc } = require('./check-machine.cjs');
+const { installPackages, keepOnlyPlatform, scalar } = require('./install-runtime.cjs');
 const { runNpm, withRetry } = require('./run-npm.cjs');
 
 const fullStamp = 'node_modules/.installed-lock';
 const runtimeStamp = 'node_modules/.installed-runtime';
-const machine = thisMachine();
-const { platform } = machine;
 const wanted = createHash('sha256')
   .update(readFileSync('package-lock.json'))
   .update(platform)
@@ -55,46 +46,41 @@ async function installEverything() {
  * node_modules.
  */
 async function installRuntime() {
-  // If node_modules has a Node, this script runs on it, and its version says nothing about the
-  // system's.
-  const needsNode = needsDownload(machine) || existsSync('node_modules/node/bin/node');
   const draft = 'dist/.install';
-  say(
-    `downloading libraries${needsNode ? ` and Node ${nodeVersion}` : ''} into node_modules (once) …`,
-  );
+  say('downloading libraries into node_modules (once) …');
   rmSync(draft, { recursive: true, force: true });
   /** @type {(done: number, total: number) => void} */
   const onProgress = (done, total) => showProgress(`${done} of ${total} libraries`);
   const tools = ['typescript', 'protobufjs-cli', 'esbuild', scalar];
-  const results = await Promise.allSettled([
-    needsNode &&
-      downloadNode(join(draft, 'node'), platform, signal).then(() =>
-        say(`Node is ready (${seconds()})`),
-      ),
-    installPackages(draft, { tools, signal, onProgress }).then(() =>
-      say(`the libraries are ready (${seconds()})`),
-    ),
-  ]);
-  for (const result of results) {
-    if (result.status === 'rejected') {
-      throw result.reason;
-    }
-  }
+  await installPackages(draft, { tools, signal, onProgress });
+  say(`the libraries are ready (${seconds()})`);
   keepOnlyPlatform(draft, platform);
-  if (needsNode) {
-    renameSync(join(draft, 'node'), join(draft, 'node_modules/node'));
-    linkNode(draft);
-  }
   writeFileSync(join(draft, runtimeStamp), wanted);
   rmSync('node_modules', { recursive: true, force: true });
   renameSync(join(draft, 'node_modules'), 'node_modules');
   rmSync(draft, { recursive: true });
-  checkLibatomic('node_modules/.bin/node');
+}
+
+/**
+ * Starts this script again on the user's Node, if it runs on one that 0.9.0 has downloaded. npm puts
+ * that one first on the PATH of its scripts.
+ */
+function leaveDownloadedNode() {
+  const { npm_node_execpath: usersNode = process.execPath } = process.env;
+  if (
+    process.execPath === resolve('node_modules/node/bin/node') &&
+    usersNode !== process.execPath
+  ) {
+    process.removeAllListeners('warning'); // `execve` is experimental.
+    process.execve?.(usersNode, [usersNode, ...process.argv.slice(1)]);
+  }
 }
 
 async function main() {
-  exitUnlessSupported(machine);
-  warnOfOldGlibc(machine);
+  leaveDownloadedNode();
+  exitUnlessSupported();
+  warnOfOldGlibc();
+  rmSync('node_modules/.bin/node', { force: true });
   if (isCurrent(fullStamp)) {
     return;
   }
@@ -105,7 +91,7 @@ async function main() {
   }
   if (mode !== '--runtime' || hasTestTools) {
     await installEverything();
-  } else if (!isCurrent(runtimeStamp) || needsDownload(machine)) {
+  } else if (!isCurrent(runtimeStamp)) {
     await installRuntime();
   }
 }

@@ -11,7 +11,6 @@ const {
   readFileSync,
   rmSync,
   statSync,
-  symlinkSync,
   writeFileSync,
 } = require('node:fs');
 const { basename, dirname, join } = require('node:path');
@@ -261,14 +260,4 @@ function keepOnlyPlatform(directory, platform) {
   );
 }
 
-/**
- * Links `directory`/node_modules/.bin/node, where npm's scripts and the launcher look for Node.
- * @param {string} directory
- */
-function linkNode(directory) {
-  const link = join(directory, 'node_modules/.bin/node');
-  rmSync(link, { force: true });
-  symlinkSync('../node/bin/node', link);
-}
-
-module.exports = { excludeUnusedFromPack, installPackages, keepOnlyPlatform, linkNode, scalar };
+module.exports = { excludeUnusedFromPack, installPackages, keepOnlyPlatform, scalar };

@@ -3,6 +3,7 @@
 const { spawnSync } = require('node:child_process');
 const { existsSync, mkdirSync, realpathSync, unlinkSync } = require('node:fs');
 const { basename, join } = require('node:path');
+const { exitIfNodeIsOld } = require('./check-machine.cjs');
 const { excludeUnusedFromPack } = require('./install-runtime.cjs');
 
 /**
@@ -32,6 +33,7 @@ function repairGlobalInstall() {
   }
 }
 
+exitIfNodeIsOld();
 repairGlobalInstall();
 if (existsSync('node_modules/typescript')) {
   for (const step of ['./build.cjs', './build-commonjs.cjs']) {

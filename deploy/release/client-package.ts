@@ -105,8 +105,8 @@ function standaloneTypes(module: string): string {
 function clientManifest(): object {
   const conditions = (module: string) => ({
     import: { types: `./esm/${module}.d.ts`, default: `./esm/${module}.js` },
-    // A Node that can require ES modules does so. A program then has one copy of each class, and
-    // `instanceof` works.
+    // Node requires the ES modules, so a program has one copy of each class, and `instanceof`
+    // works. The CommonJS build is for Jest.
     require: {
       types: `./cjs/${module}.d.ts`,
       'module-sync': `./esm/${module}.js`,
@@ -129,8 +129,7 @@ function clientManifest(): object {
     ],
     license: manifest.license,
     type: 'module',
-    // Programs of earlier releases run the SDK on Node 20, although the broker needs a newer one.
-    engines: { node: '>=20.18.1' },
+    engines: manifest.engines,
     exports: {
       ...Object.fromEntries(entries.map(([entry, module]) => [entry, conditions(module)])),
       './package.json': './package.json',

@@ -1,11 +1,13 @@
 import { execFile } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { basename, dirname } from 'node:path';
+import { createRequire } from 'node:module';
+import { basename, dirname, resolve } from 'node:path';
 import { promisify } from 'node:util';
 
 interface Manifest {
   readonly version: string;
   readonly license: string;
+  readonly engines: { readonly node: string };
   readonly exports: Readonly<Record<string, { readonly default: string }>>;
   readonly dependencies: Readonly<Record<string, string>>;
 }
@@ -15,6 +17,10 @@ interface Manifest {
  * does.
  */
 export const manifest: Manifest = JSON.parse(readFileSync('package.json', 'utf8'));
+
+/** Loads a script of deploy/build/, which is not compiled into dist/. */
+export const loadBuildScript = (file: string) =>
+  createRequire(import.meta.url)(resolve('deploy/build', file));
 
 /** Runs a program. If it fails, the error contains its output. */
 export async function runProgram(program: string, ...args: readonly string[]): Promise<void> {

@@ -1,22 +1,22 @@
-import { cpSync, globSync, statSync } from 'node:fs';
-import { createRequire } from 'node:module';
-import { join, resolve } from 'node:path';
+import { cpSync, globSync, statSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
 import { copyGccLibraries } from './gcc-libraries.ts';
 import { linksOf } from './list-markdown-links.ts';
-import { manifest, readCompiled, runProgram, toJson, writeFile } from './packaging-steps.ts';
+import { downloadNode, type Platform } from './node-binaries.ts';
+import {
+  loadBuildScript,
+  manifest,
+  readCompiled,
+  runProgram,
+  toJson,
+  writeFile,
+} from './packaging-steps.ts';
 
-export const platforms = ['linux-x64', 'linux-arm64', 'darwin-x64', 'darwin-arm64'] as const;
-type Platform = (typeof platforms)[number];
-
-const load = (file: string) => createRequire(import.meta.url)(resolve('deploy/build', file));
-
-/** The installer of `npm start`. A release gets the same libraries and the same Node. */
+/** The installer of `npm start`. A release gets the same libraries. */
 const installer: {
   installPackages(directory: string): Promise<void>;
-  downloadNode(directory: string, platform: Platform): Promise<void>;
   keepOnlyPlatform(directory: string, platform: Platform): void;
-  linkNode(directory: string): void;
-} = { ...load('install-runtime.cjs'), ...load('download-node.cjs') };
+} = loadBuildScript('install-runtime.cjs');
 
 const copiedFiles = [
   'chasqui',
@@ -50,10 +50,7 @@ export class PlatformDirectoryBuilder {
   }
 
   of(platform: Platform): Promise<string> {
-    if (!this.#built.has(platform)) {
-      this.#built.set(platform, this.#build(platform));
-    }
-    return this.#built.get(platform)!;
+    return this.#built.getOrInsertComputed(platform, () => this.#build(platform));
   }
 
   async #build(platform: Platform): Promise<string> {
@@ -62,14 +59,14 @@ export class PlatformDirectoryBuilder {
     this.#libraries ??= installer.installPackages(libraries);
     await Promise.all([
       this.#libraries,
-      installer.downloadNode(join(directory, 'node_modules/node'), platform),
+      downloadNode(join(directory, 'node_modules/node'), platform),
     ]);
     cpSync(join(libraries, 'node_modules'), join(directory, 'node_modules'), {
       recursive: true,
       verbatimSymlinks: true,
     });
     installer.keepOnlyPlatform(directory, platform);
-    installer.linkNode(directory);
+    symlinkSync('../node/bin/node', join(directory, 'node_modules/.bin/node'));
     copyProgram(directory);
     if (platform.startsWith('linux')) {
       copyGccLibraries(join(directory, 'lib'), platform);

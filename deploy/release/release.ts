@@ -8,8 +8,9 @@ import { parseArgs } from 'node:util';
 import { isOnPath } from '../../tui/commands/up/cluster/install-debian-packages.ts';
 import { packClient } from './client-package.ts';
 import { packDebian } from './debian-package.ts';
+import { platforms } from './node-binaries.ts';
 import { packDirectory, writeFile } from './packaging-steps.ts';
-import { PlatformDirectoryBuilder, platforms } from './platform-directory-builder.ts';
+import { PlatformDirectoryBuilder } from './platform-directory-builder.ts';
 
 interface Package {
   /** The file name. It has no version, so that the commands in the manual stay true. */

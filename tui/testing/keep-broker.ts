@@ -5,12 +5,13 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { exitWithLauncher, isSupportedNodejs } from '../commands/shell/nodejs-version.ts';
+import { oldNodeProblem } from '../commands/shell/nodejs-version.ts';
 import type { ChildNode } from '../commands/up/start-child-node.ts';
-import { runWithNewerNode } from '../run-with-newer-node.ts';
 
 async function keepBroker(): Promise<void> {
-  exitWithLauncher();
+  if (oldNodeProblem !== undefined) {
+    throw new Error(oldNodeProblem);
+  }
   // Unlike a service, this broker starts often.
   const { compileCache = '' } = await import('../compile-cache.ts');
   process.env.NODE_COMPILE_CACHE ??= compileCache;
@@ -50,9 +51,5 @@ async function keepBroker(): Promise<void> {
   } while (!stop.signal.aborted);
 }
 
-if (isSupportedNodejs) {
-  await keepBroker().catch((error: Error) => console.log(JSON.stringify({ error: error.message })));
-  process.exit();
-} else {
-  runWithNewerNode();
-}
+await keepBroker().catch((error: Error) => console.log(JSON.stringify({ error: error.message })));
+process.exit();

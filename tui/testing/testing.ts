@@ -1,5 +1,4 @@
-// The entry `chasqui/testing`. It runs in the user's test process: on Node 20 too, and in Jest as
-// CommonJS.
+// The entry `chasqui/testing`. It runs in the user's test process, and in Jest as CommonJS.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import type { Socket } from 'node:net';

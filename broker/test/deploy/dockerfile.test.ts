@@ -15,8 +15,7 @@ import { serveSettings } from './serve-settings.ts';
 const stages = readDockerfile(readFileSync('deploy/Dockerfile', 'utf8'));
 const [build, final] = stages as [Instruction[], Instruction[]];
 const ignored = readFileSync('.dockerignore', 'utf8').trimEnd().split('\n');
-const { devDependencies } = JSON.parse(readFileSync('package.json', 'utf8'));
-const lock = JSON.parse(readFileSync('package-lock.json', 'utf8'));
+const { engines } = JSON.parse(readFileSync('package.json', 'utf8'));
 
 const all = (stage: readonly Instruction[], name: string) =>
   stage.filter((one) => one.name === name);
@@ -32,11 +31,10 @@ const commandsOf = (stage: readonly Instruction[]) =>
     ...rest.replace(/"\$\(.*?\)"/g, '…').split(' && '),
   ]);
 
-test('the image has a build stage and a run stage on a named Debian release, and downloads only with apt-get and npm', () => {
+test('the image is built with the required Node, runs on the same Debian release, and downloads only with apt-get and npm', () => {
   assert.is(stages.length, 2);
-  for (const stage of stages) {
-    assert.match(only(stage, 'FROM').rest, /^debian:[a-z]+-slim( AS build)?$/);
-  }
+  const [, debian] = /^debian:([a-z]+)-slim$/.exec(only(final, 'FROM').rest)!;
+  assert.is(only(build, 'FROM').rest, `node:${engines.node.slice(2)}-${debian}-slim AS build`);
   assert.equal(all([...build, ...final], 'ADD'), []);
   const known =
     /^(apt-get (update|install)|npm run release|groupadd|useradd|install|tar|ln|rm)(?: |$)/;
@@ -86,11 +84,6 @@ test('the run stage copies the release archive that the build stage unpacks', ()
     options: { from: 'build' },
     rest: '/opt/chasqui /opt/chasqui',
   });
-});
-
-test('a release gets the Node that the tests run on', () => {
-  assert.is(lock.packages['node_modules/node'].version, devDependencies.node);
-  assert.is(process.versions.node, devDependencies.node);
 });
 
 test('it runs a node as a user of its own, in exec form, and every variable it sets is read', async () => {

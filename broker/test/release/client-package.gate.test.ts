@@ -19,9 +19,8 @@ test('the tarball brings undici and nothing else, and runs a producer and a work
     (name) => !name.startsWith('.'),
   );
   assert.equal(installed, ['chasqui-client', 'undici']);
-  await assertProgramsRun(project, [process.execPath]);
+  await assertProgramsRun(project);
   printTime();
-  await assertProgramsRun(project, ['node']);
 });
 
 test('the browser entry runs a producer and a worker without undici', async () => {
@@ -29,10 +28,10 @@ test('the browser entry runs a producer and a worker without undici', async () =
   cpSync(join(project, 'node_modules/chasqui-client'), join(cwd, 'node_modules/chasqui-client'), {
     recursive: true,
   });
-  await assertProgramsRun(cwd, [process.execPath], 'chasqui-client/browser');
+  await assertProgramsRun(cwd, 'chasqui-client/browser');
 });
 
-test('import and require share their classes, and a Node that cannot require ES modules gets CommonJS', async () => {
+test('import and require share their classes, and a loader that cannot require ES modules gets CommonJS', async () => {
   const program = `import('chasqui-client').then(({ Reject }) => console.log(Reject === require('chasqui-client').Reject))`;
   assert.is(await run([process.execPath, '--eval', program], { cwd: project }), 'true\n');
   assert.is(
@@ -54,7 +53,7 @@ test('the package works when it is installed from a git repository', async () =>
       cwd,
     },
   );
-  await assertProgramsRun(await newProject('from-git', `git+file://${cwd}`), [process.execPath]);
+  await assertProgramsRun(await newProject('from-git', `git+file://${cwd}`));
 });
 
 test('the types resolve without @types/node', () =>

@@ -33,12 +33,8 @@ const producerAndWorker = `
   }
   main();`;
 
-/** Runs a producer and a worker in the project on each Node, with `import` and with `require`. */
-export function assertProgramsRun(
-  cwd: string,
-  nodes: readonly string[],
-  name = 'chasqui-client',
-): Promise<void> {
+/** Runs a producer and a worker in the project, with `import` and with `require`. */
+export function assertProgramsRun(cwd: string, name = 'chasqui-client'): Promise<void> {
   const programs = {
     'import.mjs': `import { connect, Reject } from '${name}';`,
     ...(name !== 'chasqui/client' && {
@@ -49,9 +45,7 @@ export function assertProgramsRun(
     const env = { ...userEnv, CHASQUI_URL: url, CHASQUI_TOKEN: await tokenOf('ann') };
     for (const [file, firstLine] of Object.entries(programs)) {
       writeFileSync(join(cwd, file), firstLine + producerAndWorker);
-      for (const node of nodes) {
-        assert.is(await run([node, file], { cwd, env }), '1 acked, 1 dead\n', `${node} ${file}`);
-      }
+      assert.is(await run([process.execPath, file], { cwd, env }), '1 acked, 1 dead\n', file);
     }
   });
 }

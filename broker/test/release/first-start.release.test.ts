@@ -1,5 +1,5 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { delimiter, dirname, join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { isFullMatrix } from '../rig/full-matrix.ts';
@@ -16,8 +16,8 @@ import {
   whileServing,
 } from './release-rig.ts';
 
-/** Half of a full install. Node itself takes 143 MiB of it. */
-const mebibytesMax = 235;
+/** Far less than a full install. */
+const mebibytesMax = 110;
 
 /** When each compiled file was written. The generated ones are copied, not made. */
 function compiledFiles(directory: string): Map<string, number> {
@@ -30,7 +30,7 @@ function compiledFiles(directory: string): Map<string, number> {
 }
 
 /** Runs `npm start` in a fresh clone and sends a message. Returns the clone. */
-async function startClone(name: string, PATH: string): Promise<string> {
+async function startClone(name: string): Promise<string> {
   const cwd = await newClone(name);
   const home = newDirectory(`${name}-home`);
   const directories = {
@@ -38,7 +38,7 @@ async function startClone(name: string, PATH: string): Promise<string> {
     XDG_CONFIG_HOME: join(home, 'config'),
     XDG_CACHE_HOME: join(home, 'cache'),
   };
-  const env = { ...userEnv, ...directories, PATH, CHASQUI_NODE_LISTEN: 'http://127.0.0.1:0' };
+  const env = { ...userEnv, ...directories, CHASQUI_NODE_LISTEN: 'http://127.0.0.1:0' };
   assert.match(await run(['./chasqui', '--version'], { cwd }).catch(String), 'Run npm start in');
   const printTime = stopwatch(name);
   await whileServing(
@@ -63,7 +63,7 @@ async function startClone(name: string, PATH: string): Promise<string> {
 }
 
 let clone: Promise<string> | undefined;
-const startedClone = () => (clone ??= startClone('clone', userEnv.PATH!));
+const startedClone = () => (clone ??= startClone('clone'));
 
 test('npm start in a fresh clone installs little, reports its steps, delivers a message, and builds only once', async () => {
   const mebibytes = Number.parseInt(
@@ -71,6 +71,18 @@ test('npm start in a fresh clone installs little, reports its steps, delivers a 
     10,
   );
   assert.ok(mebibytes <= mebibytesMax, `node_modules has ${mebibytes} MiB`);
+});
+
+test('an older Node gets one sentence from npm start, npm test, the command and provision.sh', async () => {
+  const cwd = await startedClone();
+  const PATH = dirname(await installNode('20')) + delimiter + userEnv.PATH;
+  const commands = ['npm start -s', 'npm test -s', './chasqui up', 'deploy/provision.sh --help'];
+  for (const command of commands) {
+    assert.match(
+      await run(['sh', '-c', `${command} 2>&1; echo $?`], { cwd, env: { ...userEnv, PATH } }),
+      /^chasqui: Node 20\.\S+ is too old: install Node 26 or newer .*\n1\n$/,
+    );
+  }
 });
 
 if (isFullMatrix) {
@@ -82,14 +94,6 @@ if (isFullMatrix) {
     assert.match(await run(['npm', 'test', '--', 'install-once'], { cwd }), / 0 failed/);
     await run(['npm', 'run', 'prestart'], { cwd });
     assert.ok(existsSync(join(cwd, 'node_modules/uvu')), 'a later start keeps the tools for tests');
-  });
-
-  test('on the oldest Node that the broker supports, npm start downloads no other', async () => {
-    const cwd = await startClone(
-      'clone-on-24',
-      `${dirname(await installNode('24.7.0'))}:${userEnv.PATH}`,
-    );
-    assert.not(existsSync(join(cwd, 'node_modules/node')));
   });
 }
 

@@ -1,5 +1,5 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { delimiter, dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { isFullMatrix } from '../rig/full-matrix.ts';
@@ -8,24 +8,13 @@ import { assertPackageIsSmallAndComplete } from './package-contents.ts';
 import {
   assertMessageArrives,
   assertServesDocs,
-  installNode,
   newClone,
   newDirectory,
-  npmInstall,
   run,
   type SpawnSettings,
   userEnv,
   whileServing,
 } from './release-rig.ts';
-
-/** Versions of Node, each with the npm that it comes with. */
-const systems = [
-  { node: '20.18.1', npm: '10.8.2', isTooOld: true },
-  { node: '22.12.0', npm: '10.9.0', isTooOld: true },
-  { node: '24.7.0', npm: '11.5.1', isTooOld: false },
-  { node: '26', npm: '11', isTooOld: false },
-];
-type System = (typeof systems)[number];
 
 function once<T>(create: () => T): () => T {
   let value: T | undefined;
@@ -59,17 +48,6 @@ const sources = {
     return join(directory, readdirSync(directory)[0]!);
   }),
 };
-
-/** Installs a Node and its npm, and returns a PATH that starts with them. */
-async function installSystem({ node, npm }: System): Promise<string> {
-  const directory = newDirectory(`npm-${npm}`);
-  await npmInstall(directory, '--prefix', directory, `npm@${npm}`);
-  return [
-    dirname(await installNode(node)),
-    join(directory, 'node_modules/.bin'),
-    userEnv.PATH,
-  ].join(delimiter);
-}
 
 /**
  * Runs the sample test of docs/workers.md, as an ES module and as CommonJS. It must leave no file
@@ -130,12 +108,7 @@ async function assertSdkRuns(
   }
 }
 
-async function assertInstallRuns(
-  source: string,
-  isGlobal: boolean,
-  PATH: string,
-  isTooOld: boolean,
-): Promise<void> {
+async function assertInstallRuns(source: string, isGlobal: boolean): Promise<void> {
   const cwd = newDirectory('user');
   const directories = {
     XDG_DATA_HOME: cwd,
@@ -144,7 +117,7 @@ async function assertInstallRuns(
   };
   const spawnSettings = {
     cwd,
-    env: { ...userEnv, ...directories, PATH, CHASQUI_NODE_LISTEN: 'http://127.0.0.1:0' },
+    env: { ...userEnv, ...directories, CHASQUI_NODE_LISTEN: 'http://127.0.0.1:0' },
   };
   const chasqui = join(cwd, isGlobal ? 'bin/chasqui' : 'node_modules/.bin/chasqui');
   try {
@@ -164,16 +137,10 @@ async function assertInstallRuns(
       { ...spawnSettings, data: join(cwd, 'chasqui') },
       async (address, output) => {
         await waitUntil('the context is saved', () => output().includes('context '));
-        assert.is(/is too old\. Downloading Node/.test(output()), isTooOld, output());
         await assertMessageArrives([chasqui], spawnSettings);
         await assertServesDocs(address);
         await assertSdkRuns(chasqui, address, spawnSettings);
       },
-    );
-    assert.match(
-      await run(['sh', '-c', '"$0" --version 2>&1', chasqui], spawnSettings),
-      /^[\d.]+\n$/,
-      'no second download',
     );
     await assertTestBrokerRuns(spawnSettings);
   } finally {
@@ -181,16 +148,11 @@ async function assertInstallRuns(
   }
 }
 
-for (const system of systems) {
-  const path = once(() => installSystem(system));
-  for (const [name, source] of Object.entries(sources)) {
-    for (const isGlobal of [true, false]) {
-      if (!isFullMatrix && !(system === systems[0] && name === 'a git URL' && isGlobal)) {
-        continue;
-      }
-      test(`on Node ${system.node}, chasqui up, the SDK and the test broker run after an install from ${name} ${isGlobal ? 'with -g' : 'in a project'}`, async () =>
-        assertInstallRuns(await source(), isGlobal, await path(), system.isTooOld));
-    }
+for (const [name, source] of Object.entries(sources)) {
+  // The usual run tries each source and each place once.
+  for (const isGlobal of isFullMatrix ? [true, false] : [name === 'a git URL']) {
+    test(`chasqui up, the SDK and the test broker run after an install from ${name} ${isGlobal ? 'with -g' : 'in a project'}`, async () =>
+      assertInstallRuns(await source(), isGlobal));
   }
 }
 

@@ -1,6 +1,5 @@
 // Node.js marks most inherited descriptors close-on-exec at its start, and does not say which they
 // were. They look like libuv's own pipes, but the number of libuv's descriptors is known.
-// This file must work on Node 18.
 import { existsSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 
 /** An event loop has an epoll, an eventfd, and both ends of a pipe for signals. */

@@ -1,6 +1,6 @@
 // The settings of V8 and of the allocator for a process that runs a node. A process can get them
 // only at its start: Node.js warns that a later change of V8's flags may crash it or lose data.
-// docs/internals/measurements.md says how they were chosen. This file must work on Node 18.
+// docs/internals/measurements.md says how they were chosen.
 import { spawnSync } from 'node:child_process';
 import { totalmem } from 'node:os';
 import { getHeapStatistics } from 'node:v8';
@@ -53,7 +53,7 @@ export interface EngineInfo {
 /** Adds a node's settings to the user's `own`, which win. */
 export function withNodeSettings(
   own: ProcessSettings,
-  { v8Version, heapLimit } = probeEngine(process.execPath, own),
+  { v8Version, heapLimit } = probeEngine(own),
 ): ProcessSettings {
   const ownSubjects = new Set(flagsOf(own).map(subjectOf));
   const ours = v8Version.startsWith('14.') ? [...nodeFlags, ...v8Flags] : nodeFlags;
@@ -71,7 +71,7 @@ export function withNodeSettings(
  * parts of the heap's limit, so a lower limit could make a node refuse the data that it has.
  */
 function flagsToKeep(heapLimit: number): string[] {
-  const machineBytes = Math.min(totalmem(), process.constrainedMemory?.() || totalmem());
+  const machineBytes = Math.min(totalmem(), process.constrainedMemory() || totalmem());
   if (heapLimit === 0 || machineBytes <= smallMachineBytes) {
     return [];
   }
@@ -80,13 +80,13 @@ function flagsToKeep(heapLimit: number): string[] {
   return [`--max-old-space-size=${Math.ceil(heapLimit / 2 ** 20) - 3 * semiSpaceMib}`];
 }
 
-/** Starts the executable `node` for a moment, and asks it for its facts. */
-export function probeEngine(node: string, own: ProcessSettings): EngineInfo {
+/** Starts Node.js for a moment, and asks it for its facts. */
+function probeEngine(own: ProcessSettings): EngineInfo {
   // The user's other flags may print something, or wait for a debugger.
   const heapFlags = flagsOf(own).filter((flag) => subjectOf(flag) === 'max-old-space-size');
   const env = { ...own.env, NODE_OPTIONS: heapFlags.join(' ') };
   const code = "process.versions.v8 + ' ' + v8.getHeapStatistics().heap_size_limit";
-  const { stdout } = spawnSync(node, ['-p', code], { env, encoding: 'utf8' });
+  const { stdout } = spawnSync(process.execPath, ['-p', code], { env, encoding: 'utf8' });
 
   const [v8Version = '', heapLimit] = (stdout ?? '').split(' ');
   return { v8Version, heapLimit: Number(heapLimit) || 0 };

@@ -52,9 +52,10 @@ const createQueue: SqsOperation = async (call) => {
       Object.entries({ MessageRetentionPeriod: '', RedrivePolicy: '' }),
       fifo,
     );
+    // The default retention period does not apply to dead letters.
     const patch = withDeadTtl(
       toPatch([...defaults, ...given], tags),
-      limitsDeadLetters(call, given),
+      given.has('MessageRetentionPeriod'),
     );
     try {
       await change(call, fifo, patch, (all) => router.createQueue(identity, name, all, true));
@@ -83,13 +84,6 @@ const createQueue: SqsOperation = async (call) => {
   }
   return { QueueUrl: urlOf(call, name) };
 };
-
-/**
- * Whether a new queue's dead letters expire. The default retention period does not apply to them.
- */
-function limitsDeadLetters({ router }: SqsCall, given: ReadonlyMap<string, string>): boolean {
-  return given.has('MessageRetentionPeriod') && router.queueDefinitions.takesDeadTtl;
-}
 
 /** Lets the retention period of a patch apply to dead letters too, if `limitsDead` is true. */
 function withDeadTtl(patch: Partial<GroupOptions>, limitsDead: boolean): Partial<GroupOptions> {

@@ -1,19 +1,7 @@
-// Lists, totals and verdicts from a node of any release. An older node knows no verdicts, searches
-// or traffic.
-
 import type { PartialPagePosition } from '../../proto/http/common-schemas.ts';
-import { limits } from '../../proto/limits.ts';
-import {
-  type GroupHealth,
-  healthOf,
-  reachedSizeLimitOf,
-} from '../../proto/shared/diagnosis/groups/health-facts.ts';
-import { type Reason, verdictOf } from '../../proto/shared/diagnosis/groups/verdict.ts';
+import type { Reason } from '../../proto/shared/diagnosis/groups/verdict.ts';
 import { sumOf } from '../../proto/shared/sum.ts';
-import {
-  type ListSort,
-  parseListSearch,
-} from '../../proto/shared/text/search/list-sort-and-filter.ts';
+import type { ListSort } from '../../proto/shared/text/search/list-sort-and-filter.ts';
 import type {
   CallOptions,
   Chasqui,
@@ -24,9 +12,7 @@ import type {
   Traffic,
 } from '../client/client.ts';
 import type { HiddenCount } from '../text/no-access-count-text.ts';
-import { hasErrorCode } from './has-error-code.ts';
 import { omitUndefined } from './omit-undefined.ts';
-import { type GroupDescription, unsettledCount } from './unsettled-count.ts';
 
 export interface ListedByNoun {
   readonly queue: Queue & { readonly why: Reason[] };
@@ -84,49 +70,11 @@ export async function fetchListWindow<Noun extends keyof ListedByNoun>(
   call: CallOptions = {},
 ): Promise<ListWindow<ListedByNoun[Noun]>> {
   const plural = plurals[noun];
-  const list = async (fields: Record<string, unknown>): Promise<ListWindow<ListedByNoun[Noun]>> => {
-    const page = await client[plural].list(
-      { ...(typeof at === 'string' ? { part: at } : at), ...omitUndefined(fields) },
-      call,
-    );
-    return windowOf(page[plural as never], page);
-  };
-  try {
-    const page = await list({ ...query, search });
-    return { ...page, items: page.items.map(withChartedRates) };
-  } catch (error) {
-    if (!hasErrorCode(error, 'invalid_request')) {
-      throw error;
-    }
-  }
-  // Releases before 0.5.0 cannot sort by severity.
-  if (query.sort === 'severity') {
-    return await fetchListWindow(client, noun, { ...query, at, search, sort: 'trouble' }, call);
-  }
-  // An older node searches for one word. Further terms are applied here, to one large page.
-  const { words, states, matches, hasStates } = parseListSearch(search);
-  const isSimple = states.length === 0 && search.trim().toLowerCase() === (words[0] ?? '');
-  const { sort, order, limit } = query;
-  const page = await list({
-    match: words[0],
-    limit: isSimple ? limit : limits.pageLimitMax,
-    ...(noun !== 'topic' && { oldest: true }),
-    ...(noun === 'queue' && {
-      sort: sort === 'trouble' || sort === 'oldest' ? 'depth' : sort,
-      order,
-    }),
-  });
-  const items = page.items.flatMap((item) => {
-    if (!matches(item.name)) {
-      return [];
-    }
-    if (noun === 'topic') {
-      return [item];
-    }
-    const health = healthFromCounts(item as GroupDescription);
-    return hasStates(health) ? [{ ...item, why: verdictOf(health, false) }] : [];
-  });
-  return isSimple ? { ...page, items } : { ...page, items, start: 0, total: items.length };
+  const position = typeof at === 'string' ? { part: at } : at;
+  const fields: Record<string, unknown> = omitUndefined({ ...query, search });
+  const page = await client[plural].list({ ...position, ...fields }, call);
+  const items: ListedByNoun[Noun][] = page[plural as never];
+  return windowOf(items.map(withChartedRates), page);
 }
 
 /** Fetches the totals of the broker, its traffic in the last `seconds`, and the node's time. */
@@ -135,14 +83,7 @@ export async function fetchTotals(
   seconds: number,
   call: CallOptions = {},
 ): Promise<Stats['node'] & { readonly at: string }> {
-  const { node, at } = await client
-    .stats({ scope: 'names', seconds }, call)
-    .catch((error: unknown) => {
-      if (!hasErrorCode(error, 'invalid_request')) {
-        throw error;
-      }
-      return client.stats({ scope: 'names' }, call);
-    });
+  const { node, at } = await client.stats({ scope: 'names', seconds }, call);
   return { ...withChartedRates(node), at };
 }
 
@@ -162,32 +103,4 @@ function withChartedRates<Item extends { readonly traffic?: Traffic }>(item: Ite
   const mean = (side: 'in' | 'out') => sumOf(recent(side)) / length;
   const rates = { inPerSecond: mean('in'), outPerSecond: mean('out') };
   return { ...item, ...('rates' in item ? { rates } : rates) };
-}
-
-/**
- * Estimates the facts for diagnosing a stuck queue or subscription from its counts, for nodes too
- * old to report them.
- */
-export function healthFromCounts(view: GroupDescription): GroupHealth {
-  // Limits apply to each partition.
-  const shares = 'partitions' in view ? view.partitions.length : 1;
-  const full = reachedSizeLimitOf(
-    view.options,
-    Math.ceil(unsettledCount(view) / shares),
-    Math.ceil(view.bytes / shares),
-  );
-  const now = Date.now();
-  const symptoms = {
-    ...(full && { full }),
-    ...(view.rates.outPerSecond >= 0.1 && { lastAck: { since: now } }),
-  };
-  const options = {
-    ...view.options,
-    paused: view.paused,
-    dropOldest: view.options.overflow === 'drop-oldest',
-  };
-  const consumers = Array.from({ length: view.consumers }, (_, index) => String(index));
-  const oldestAt = view.oldestAt === undefined ? undefined : Date.parse(view.oldestAt);
-  const report = { ...view, ...view.rates, consumers, oldestAt, symptoms };
-  return healthOf({ options, isSubscription: 'partitions' in view }, [report], now);
 }

@@ -6,6 +6,7 @@ import { rejection } from '../test/rejection.ts';
 import { problem, type ScriptedRequest } from '../test/scripted-node.ts';
 import { ScriptedQueue } from '../test/scripted-queue.ts';
 import { withClient } from '../test/with-client.ts';
+import { processName } from './process-name.ts';
 import type { ReceivedMessage } from './received-message.ts';
 
 const settlePath = '/v1/queues/jobs/settle';
@@ -43,7 +44,13 @@ test('the loop yields messages one by one and ends with its signal', async () =>
     }
     assert.equal(seen, [1, 2, 3]);
     assert.equal(queue.leases('ack'), ['lease-1', 'lease-2', 'lease-3']);
-    assert.equal(queue.received[0], { max: 1, waitMs: 1_000, leaseMs: 30_000, consumer: 'me' });
+    assert.equal(queue.received[0], {
+      max: 1,
+      waitMs: 1_000,
+      leaseMs: 30_000,
+      consumer: 'me',
+      process: processName(),
+    });
   });
 });
 
@@ -82,7 +89,7 @@ test('a message exposes its payload and metadata', async () => {
       assert.is(message!.text(), '{"ä":1}');
       assert.equal(message!.json(), { ä: 1 });
       assert.equal(Buffer.from(message!.bytes()), Buffer.from('{"ä":1}'));
-      assert.equal(node.asked[0]!.body, { max: 5, waitMs: 10 });
+      assert.equal(node.asked[0]!.body, { max: 5, waitMs: 10, process: processName() });
     },
   );
 });

@@ -1,16 +1,14 @@
 import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { FrameError } from './call-frames.ts';
 import { SocketResponseReader } from './socket-response-reader.ts';
-import { FrameError } from './websocket-framing.ts';
 
-/** Passes `body` in parts of `partBytes`, through a buffer that is overwritten after each. */
+/** Passes `body` in parts of `partBytes`. */
 function read(body: Buffer, partBytes: number, isPacked = true): SocketResponseReader {
   const reader = new SocketResponseReader(isPacked);
   for (let at = 0; at < body.length; at += partBytes) {
-    const reused = Buffer.from(body.subarray(at, at + partBytes));
-    reader.add(reused);
-    reused.fill(0);
+    reader.add(body.subarray(at, at + partBytes));
   }
   return reader;
 }

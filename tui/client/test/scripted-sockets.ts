@@ -29,15 +29,15 @@ export class ScriptedSockets {
   calls = 0;
   readonly #script: Script;
   readonly #server = new WebSocketServer({ noServer: true });
-  readonly #open = new Set<Duplex>();
+  readonly #open = new Set<WebSocket>();
 
   constructor(script: Script) {
     this.#script = script;
   }
 
   accept(request: IncomingMessage, socket: Duplex): void {
-    this.#open.add(socket.on('close', () => this.#open.delete(socket)));
     this.#server.handleUpgrade(request, socket, Buffer.alloc(0), (webSocket) => {
+      this.#open.add(webSocket.on('close', () => this.#open.delete(webSocket)));
       const headers = { authorization: request.headers.authorization };
       webSocket.on('error', () => {});
       webSocket.on('message', (message: Buffer) => {
@@ -45,9 +45,9 @@ export class ScriptedSockets {
         if (frame.kind === frameKinds.token) {
           headers.authorization = `Bearer ${frame.body}`;
         } else if (frame.kind === frameKinds.echo) {
-          respond(socket, frame, 200, frame.body);
+          respond(webSocket, frame, 200, frame.body);
         } else {
-          void this.#call(webSocket, socket, frame, { ...headers });
+          void this.#call(webSocket, frame, { ...headers });
         }
       });
     });
@@ -60,8 +60,7 @@ export class ScriptedSockets {
   }
 
   async #call(
-    webSocket: WebSocket,
-    socket: Duplex,
+    socket: WebSocket,
     frame: DecodedCallFrame,
     headers: IncomingMessage['headers'],
   ): Promise<void> {
@@ -73,7 +72,7 @@ export class ScriptedSockets {
       body: JSON.parse(String(frame.body)),
     };
     const scripted = await this.#script(asked);
-    if (webSocket.readyState !== webSocket.OPEN) {
+    if (socket.readyState !== socket.OPEN) {
       return;
     }
     if (scripted.drop || scripted.cut) {
@@ -97,19 +96,19 @@ function pathOf({ head: { queue, subscription } }: DecodedCallFrame): string {
 }
 
 function respond(
-  socket: Duplex,
+  socket: WebSocket,
   { id }: DecodedCallFrame,
   status: number,
   body: string | Buffer,
 ): void {
-  socket.write(encodeCallFrame('node', frameKinds.answer, id, '', body, status));
+  socket.send(encodeCallFrame(frameKinds.answer, id, '', body, status));
 }
 
 /**
  * Loses the open calls of a socket. It is retired first, or its client would stay with REST for a
  * minute.
  */
-function drop(socket: Duplex): void {
-  socket.write(encodeCallFrame('node', frameKinds.retire, 0));
-  socket.destroy();
+function drop(socket: WebSocket): void {
+  socket.send(encodeCallFrame(frameKinds.retire, 0));
+  socket.terminate();
 }

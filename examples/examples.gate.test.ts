@@ -15,17 +15,15 @@ const fileOf = (name: string): string => join(import.meta.dirname, name, `${name
 
 testExamples('examples', fileOf);
 
-/**
- * Runs an example on the Node that started npm, as a reader does. That Node may be older than the
- * broker's.
- */
 function run(
   name: string,
   args: readonly string[],
   env: NodeJS.ProcessEnv,
 ): Promise<{ stdout: string }> {
-  const node = process.env.npm_node_execpath ?? process.execPath;
-  return promisify(execFile)(node, [fileOf(name), ...args], { env, timeout: longPatienceMs });
+  return promisify(execFile)(process.execPath, [fileOf(name), ...args], {
+    env,
+    timeout: longPatienceMs,
+  });
 }
 
 /** Runs an example until it fails, and returns its complaint. */

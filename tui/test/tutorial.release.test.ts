@@ -231,7 +231,7 @@ function withTerminals(
   home: string,
   body: (all: TmuxTerminal[]) => Promise<void>,
 ): Promise<void> {
-  const path = `${dirname(process.env.npm_node_execpath ?? process.execPath)}:${process.env.PATH}`;
+  const path = `${dirname(process.execPath)}:${process.env.PATH}`;
   const env = `HOME='${home}' PATH='${path}' LANG=C.UTF-8 TERM=xterm-256color PS1='exit $?> ' npm_config_update_notifier=false`;
   const options = {
     size: { columns: 100, rows: 28 },

@@ -29,8 +29,7 @@ export const afterReadme: readonly ShellCommand[] = [
 
 /**
  * Runs the samples of each page in a terminal, in a copy of the repository. Each page has an empty
- * home, and begins with the commands `before`. JavaScript runs on the Node that started npm, as a
- * reader's would. `isRun` selects among a page's commands.
+ * home, and begins with the commands `before`. `isRun` selects among a page's commands.
  */
 export function runPages(
   pages: readonly string[],
@@ -41,12 +40,10 @@ export function runPages(
     const tools = dirname(directory);
     installProgram(join(tools, 'bin'), directory);
     const shared = {
-      // The same Node for everything, ahead of the system's, as npm's scripts have it.
       PATH: [join(tools, 'bin'), dirname(process.execPath), process.env.PATH].join(':'),
       LANG: 'C.UTF-8',
       XDG_CACHE_HOME: join(tools, 'cache'),
       CHASQUI_NODE_LISTEN: 'http://127.0.0.1:0',
-      SYSTEM_NODE: process.env.npm_node_execpath ?? process.execPath,
     };
     const here = (step: ShellCommand) => ({
       ...step,

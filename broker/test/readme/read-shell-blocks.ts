@@ -41,12 +41,12 @@ export function readShellBlocks(markdown: string): ShellCommand[] {
       return [savedProgramOf(fence, file, markdown)];
     }
     if (language === 'ts') {
-      return [programOf(fence, 'program.ts', 'node')];
+      return [programOf(fence, 'program.ts')];
     }
     const usesSdk =
       language === 'js' && fence.body.some((line) => line.endsWith("from 'chasqui-client';"));
     if (usesSdk) {
-      return [programOf(fence, 'program.mjs', '"$SYSTEM_NODE"')];
+      return [programOf(fence, 'program.mjs')];
     }
     return isShell ? readCommands(fence) : [];
   });
@@ -88,11 +88,11 @@ function savedProgramOf(fence: Fence, file: string, markdown: string): ShellComm
   return { section: fence.section, line: fence.line, command: saving(fence, file), expected: [] };
 }
 
-function programOf(fence: Fence, file: string, node: string): ShellCommand {
+function programOf(fence: Fence, file: string): ShellCommand {
   return {
     section: fence.section,
     line: fence.line,
-    command: `${saving(fence, file)}\n${node} ${file}`,
+    command: `${saving(fence, file)}\nnode ${file}`,
     expected: [],
   };
 }

@@ -16,7 +16,6 @@ export interface Spawned {
 
 interface SpawnGiven {
   readonly env?: Readonly<Record<string, string | undefined>>;
-  readonly node?: string;
   readonly stdin?: string;
   /** Whether to open an IPC channel. */
   readonly ipc?: boolean;
@@ -26,7 +25,7 @@ interface SpawnGiven {
 
 /** `chasqui ARGS` in a process of its own, without a terminal. */
 export function spawnChasqui(args: readonly string[], given: SpawnGiven = {}): Spawned {
-  return spawnProgram(given.node ?? process.execPath, [program, ...args], given);
+  return spawnProgram(process.execPath, [program, ...args], given);
 }
 
 /** A shell command line in which `chasqui` is this program. */

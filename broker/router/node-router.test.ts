@@ -235,20 +235,6 @@ test('a message that is too large is refused alone, whatever identity its batch 
     }
   }));
 
-test('below feature level 6, a message over 1 MiB is refused alone, with the reason', () =>
-  withRuntime(
-    async ({ router }) => {
-      await router.createQueue(ann, 'orders', {});
-      const batch = [1, 0].map((more) =>
-        message('orders', 'x'.repeat(limits.earlierPayloadBytesMax + more)),
-      );
-      const [refused, largest] = await router.send(ann, batch);
-      assert.match(JSON.stringify(refused), /payload_too_large.*Over 1 MiB needs feature level 6/);
-      assert.ok('id' in largest!);
-    },
-    { maxFeatureLevel: 5 },
-  ));
-
 test('only the owner or an admin changes a queue', () =>
   withRuntime(async ({ router }) => {
     await router.createQueue(ann, 'orders', {});

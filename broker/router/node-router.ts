@@ -3,7 +3,6 @@ import type { ClusterSettingsPatch } from '../../proto/http/cluster.ts';
 import type { ExplainQuery } from '../../proto/http/explain-route.ts';
 import type { CopyRequest } from '../../proto/http/messages.ts';
 import { lacksDiskSpace } from '../../proto/limits.ts';
-import { mqttFeatureLevel, openRequestsFeatureLevel } from '../../proto/log/feature-level.ts';
 import { deliveryOptions, deliveryOptionsOf, queueMessageOptions } from '../../proto/options.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { Actor } from '../core/catalog/access/authorize.ts';
@@ -216,21 +215,7 @@ export class NodeRouter implements Router {
 
   async send(actor: Actor, messages: readonly MessageToSend[], identity: SendIdentity = {}) {
     this.#catalog.mustServe();
-    const { featureLevel } = this.#runtime;
     const checked = checkSend(messages, identity, this.#runtime.now);
-    if (!this.mqttTopics.isEnabled && checked.some(({ retain }) => retain)) {
-      await featureLevel.ensure(mqttFeatureLevel);
-    }
-    if (identity.decidedBelow && featureLevel.current < openRequestsFeatureLevel) {
-      await featureLevel.ensure(openRequestsFeatureLevel);
-    }
-    if (checked.some(deliveryOptionsOf)) {
-      await featureLevel.ensure(deliveryOptions.priority.level);
-    }
-    if (checked.some(({ replace }) => replace)) {
-      const hasMaxDelay = checked.some(({ maxDelayMs }) => maxDelayMs);
-      await featureLevel.ensure(queueMessageOptions[hasMaxDelay ? 'maxDelayMs' : 'replace'].level);
-    }
     for (const { topic } of checked) {
       if (topic && this.#automatic.awaits(actor, topic)) {
         await this.#automatic.ensure(actor, topic.name, 'send');

@@ -144,15 +144,4 @@ test("a topic's shorter retention and a subscription's lower limit make events",
     ]);
   }));
 
-test('below feature level 9 the count is an upper limit', () =>
-  withRuntime(
-    async (rig) => {
-      await createBacklog(rig);
-      const loss = await lossOf(rig, { ttlMs: 30 * minute, deadTtlMs: minute });
-      assert.is(loss, 'up to 8 messages and up to 2 dead letters');
-      assert.is(await lossOf(rig, { maxLength: 8, overflow: 'drop-oldest' }), 'nothing');
-    },
-    { maxFeatureLevel: 8 },
-  ));
-
 test.run();

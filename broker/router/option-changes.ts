@@ -3,14 +3,13 @@
 
 import { TopicOptionsPatch } from '../../proto/http/topics.ts';
 import type { CountRange, UpdatePreview } from '../../proto/http/update-preview.ts';
-import { lossCountFeatureLevel } from '../../proto/log/feature-level.ts';
 import type { IEntry } from '../../proto/log/protobuf-types.ts';
 import { deletingOptionsIn } from '../../proto/options.ts';
 import { formatCount } from '../../proto/shared/diagnosis/format-text.ts';
 import type { Actor } from '../core/catalog/access/authorize.ts';
 import type { GroupRecord, TopicRecord } from '../core/catalog/catalog-record.ts';
 import { tighteningOf } from '../core/groups/detect-tighter-retention.ts';
-import { exactRange, mergeRanges } from '../runtime/messages/preview-option-deletions.ts';
+import { mergeRanges } from '../runtime/messages/preview-option-deletions.ts';
 import type { DeletionCounts } from '../runtime/queries/partition-query-types.ts';
 import type { CatalogService, RecordOf, ResourceKind } from './catalog-service.ts';
 import { toGroupOptions } from './groups/group-options.ts';
@@ -61,11 +60,8 @@ export async function previewChange(
   await catalog.catchUp();
   const record = catalog.find(actor, 'alter', kind, name);
   const deleting = deletingOptionsIn(kind, patch) ?? {};
-  const canCount = catalog.state.featureLevel >= lossCountFeatureLevel;
   const count =
-    record.kind === 'topic'
-      ? topicCounter(record, deleting, canCount)
-      : groupCounter(record, deleting, canCount);
+    record.kind === 'topic' ? topicCounter(record, deleting) : groupCounter(record, deleting);
 
   const ports = catalog.ports.ofRecord(record);
   const parts = count ? await Promise.all(ports.map(count)).catch(ignoreRefusal) : [];
@@ -84,44 +80,23 @@ export async function previewChange(
   return { ...loss, warning: `This change deletes ${lossText(loss)} of the ${kind} ${name}.` };
 }
 
-const upTo = (atMost: number): CountRange => ({ atLeast: 0, atMost });
-
-/**
- * Returns undefined if the new options delete no more than the old ones. Unless the leaders
- * `canCount`, the counter takes all messages that a stricter option concerns.
- */
+/** Returns undefined if the new options delete no more than the old ones. */
 function groupCounter(
   { kind, id, options: before }: GroupRecord,
   patch: object,
-  canCount: boolean,
 ): LossCounter | undefined {
   const { webhook: _secret, ...options } = toGroupOptions(kind, patch, 1, before);
   const { expiry, deadExpiry, size } = tighteningOf(before, options, kind === 'subscription');
   if (!expiry && !deadExpiry && !size) {
     return undefined;
   }
-  if (canCount) {
-    return (port) => port.query({ type: 'groupLoss', group: id, options });
-  }
-
-  return async (port) => {
-    const [part] = await port.query({ type: 'groups', ids: [id] });
-    const { ready = 0, leased = 0, scheduled = 0, dead = 0 } = part?.counts ?? {};
-    const isTooLong = ready + leased + scheduled > (options.maxLength || Infinity);
-    const isTooLarge = (part?.bytes ?? 0) > (options.maxBytes || Infinity);
-    const mayLose = expiry || (size && (isTooLong || isTooLarge));
-    return {
-      messages: upTo(mayLose ? ready + scheduled : 0),
-      deadLetters: upTo(deadExpiry ? dead : 0),
-    };
-  };
+  return (port) => port.query({ type: 'groupLoss', group: id, options });
 }
 
 /** Like `groupCounter`, for the retention of a topic. */
 function topicCounter(
   { id, options: before }: TopicRecord,
   patch: object,
-  canCount: boolean,
 ): LossCounter | undefined {
   const after = { ...before, ...checkFields(TopicOptionsPatch, patch) };
   const ifLower = (name: 'retentionMs' | 'retentionBytes') =>
@@ -131,16 +106,7 @@ function topicCounter(
   if (!isShorter && retention.bytes >= before.retentionBytes) {
     return undefined;
   }
-  if (canCount) {
-    return (port) => port.query({ type: 'topicLoss', topic: id, retention });
-  }
-
-  return async (port) => {
-    const [part] = await port.query({ type: 'topics', ids: [id] });
-    const { kept = 0, bytes = 0 } = part ?? {};
-    const mayLose = isShorter || bytes > retention.bytes;
-    return { messages: upTo(mayLose ? kept : 0), deadLetters: exactRange(0) };
-  };
+  return (port) => port.query({ type: 'topicLoss', topic: id, retention });
 }
 
 /** A loss in words, such as `50 messages and 3 dead letters`. */

@@ -48,10 +48,7 @@ import type { TopicCalls } from './topics/topic-types.ts';
  */
 export interface Router {
   readonly queues: GroupCalls;
-  readonly queueDefinitions: Pick<
-    GroupDefinitionLookup,
-    'get' | 'findKind' | 'list' | 'takesDeadTtl'
-  >;
+  readonly queueDefinitions: Pick<GroupDefinitionLookup, 'get' | 'findKind' | 'list'>;
   readonly sqsDeliveries: Pick<SqsDeliveryRules, 'ackEnded' | 'returnLetters'>;
   readonly jobsByPrefix: Pick<JobsByPrefix, 'count' | 'cancel'>;
   readonly subscriptions: SubscriptionCalls;

@@ -1,8 +1,10 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { Outcome } from '../../../proto/log/protobuf-types.ts';
 import { addStateSize, emptyStateSize } from '../groups/state-size-metrics.ts';
 import { TableBlock } from '../packed/sorted-table.ts';
 import type { ReplyValue } from '../partition/input-and-effect-types.ts';
+import { settledEntry } from '../partition/settle-entries.ts';
 import { OneQueueLeader } from '../partition/test/one-queue-leader.ts';
 import { applyOne } from '../partition/test/test-leader.ts';
 import { KeptIds } from './acked-ids.ts';
@@ -142,10 +144,10 @@ test("another user gets a kept id only when its result is gone, and not with the
 });
 
 test('anybody may replace an id that was kept below feature level 11, beside ids with an owner', () => {
-  let level = 10;
-  const leader = new OneQueueLeader({ ...keeping, featureLevel: () => level });
-  finishJob(leader, ack, 'ann');
-  level = 11;
+  const leader = new OneQueueLeader(keeping);
+  leader.send({ ...plain, user: 'ann' });
+  // This ack lacks `keepsOwners`.
+  leader.restartAfter(settledEntry(1, Outcome.ACKED, [leader.receive(1)[0]!.lease], 'u'));
   leader.send({ dedupId: 'b', user: 'ann' });
   leader.settle(leader.receive(1), ack);
   leader.checkpoint();
@@ -155,7 +157,7 @@ test('anybody may replace an id that was kept below feature level 11, beside ids
   assert.is(outcomeOf(leader.send({ ...replacing, dedupId: 'b', user: 'bob' })), 'forbidden');
 });
 
-test('below feature level 11, a block of kept ids has the seven columns that 0.7.0 reads', () => {
+test('a block of kept ids without owners keeps the seven columns of an old checkpoint', () => {
   const ids = new KeptIds(new Set());
   ids.keep([[5, 0, 0, ...hashOf('a'), ...hashOf('ann')]], { group: 1 }, 6, 0);
 
@@ -165,8 +167,8 @@ test('below feature level 11, a block of kept ids has the seven columns that 0.7
 
 test('a queue remembers an early trim that ended its kept ids, and no other trim', () => {
   const early = { keptMs: 20_000, isLowOnSpace: false };
-  const cutAfter = (level: number, lostEntries: number, isEarly: boolean) => {
-    const leader = new OneQueueLeader({ ...keeping, featureLevel: () => level });
+  const cutAfter = (lostEntries: number, isEarly: boolean) => {
+    const leader = new OneQueueLeader(keeping);
     const below = finishJob(leader, ackWithResult) + lostEntries;
     leader.input({ type: 'trim', below, early: isEarly ? early : undefined });
     leader.checkpoint();
@@ -174,10 +176,9 @@ test('a queue remembers an early trim that ended its kept ids, and no other trim
     return leader.group.keptIdsCut?.keptMs;
   };
 
-  assert.is(cutAfter(11, 2, true), early.keptMs);
-  assert.is(cutAfter(11, 1, true), undefined);
-  assert.is(cutAfter(11, 2, false), undefined);
-  assert.is(cutAfter(10, 2, true), undefined);
+  assert.is(cutAfter(2, true), early.keptMs);
+  assert.is(cutAfter(1, true), undefined);
+  assert.is(cutAfter(2, false), undefined);
 });
 
 test('kept ids do not count as jobs, are measured, and go with their queue', () => {

@@ -16,7 +16,7 @@ export class CheckpointBlocks {
 
   /**
    * Blocks get keys from `firstPart` on. The keys of changed blocks are added to `dirty`, for the
-   * next checkpoint. `firstWidth` is the width of the rows that older releases know.
+   * next checkpoint. `firstWidth` is the width of the rows in old checkpoints.
    */
   constructor(firstPart: number, rowWidth: number, dirty: Set<number>, firstWidth = rowWidth) {
     this.#firstPart = firstPart;

@@ -151,8 +151,8 @@ export class TableBlock {
   /**
    * Serialises this block of rows as varints: the row count, then for each column its minimum, its
    * range and, unless the range is 0, each value minus the minimum. The columns from `firstWidth`
-   * on are left out while they have only zeros, so a table can grow wider than an older release
-   * knows it.
+   * on are left out while they have only zeros, so a block of an old checkpoint keeps its
+   * bytes and its hash.
    */
   encode(firstWidth = this.columns.length): Uint8Array {
     const isUsed = (column: Column) => column.values(this.count).some((value) => value > 0);

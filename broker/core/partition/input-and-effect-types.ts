@@ -68,7 +68,7 @@ export interface PublishMessage {
   readonly maxDelayMs?: number;
   /** Set by the leader: the date at which the `maxDelayMs` of this message's series ends. */
   readonly dueBy?: number;
-  /** The message is stored even at a full quota. Leaders of release 0.2.0 ignore this. */
+  /** The message is stored even at a full quota. */
   readonly passesQuota?: boolean;
   /** The message is not due before an earlier, delayed one with its key. */
   readonly keepsKeyOrder?: boolean | undefined;
@@ -159,8 +159,8 @@ export interface CopiedLetter {
   readonly size: number;
   /** The offset of the death that was copied. */
   readonly at: number;
-  /** The record of the copy, for the log. Undefined below feature level 6. */
-  readonly moved?: IMovedLetter | undefined;
+  /** The record of the copy, for the log. */
+  readonly moved: IMovedLetter;
 }
 
 /**
@@ -287,7 +287,7 @@ interface Requests {
   /**
    * Deletes one message. `from` is the offset after the group's previous one, read from the index.
    * With `ackedAttempt` it acks the message for a lease that has ended. `revivedAt` is from that
-   * lease's grant. Nodes of 0.3.0 omit it.
+   * lease's grant.
    */
   deleteMessage: Record<'group' | 'offset' | 'from' | 'size', number> & {
     by: string;
@@ -304,7 +304,7 @@ interface Requests {
    * that offset on. They must be waiting, unless the queue has `sendersCancel`.
    */
   cancel: { group: number; dedupId: string; by: string; ownFrom: number | undefined };
-  /** Drops the jobs with these ids below an offset, also running ones. Needs feature level 10. */
+  /** Drops the jobs with these ids below an offset, also running ones. */
   cancelMany: {
     group: number;
     dedupIds: readonly string[];

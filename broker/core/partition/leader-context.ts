@@ -1,6 +1,5 @@
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { limits } from '../../../proto/limits.ts';
-import { keptOwnersFeatureLevel, supportedFeatureLevel } from '../../../proto/log/feature-level.ts';
 import {
   type IDedupRule,
   type IEntry,
@@ -76,19 +75,10 @@ export interface PartitionLimits {
    * switch now.
    */
   readonly dedupRule?: (ids: number) => IDedupRule | undefined;
-  /**
-   * Returns the limits in bytes for the tables of senders, if the cluster's feature level has them.
-   */
+  /** Returns the limits in bytes for the tables of senders. */
   readonly senderRule?: () => ISenderRule | undefined;
-  /** Returns a new random term nonce for messages, or 0 if the cluster's feature level has none. */
+  /** Returns a new random term nonce for messages. By default, messages get none. */
   readonly drawTermNonce?: () => number;
-  /** Returns the size of the largest payload that the cluster's feature level allows. */
-  readonly payloadBytesMax?: () => number;
-  /**
-   * Returns the cluster's feature level, as far as this node knows. It decides only what the leader
-   * writes.
-   */
-  readonly featureLevel?: () => number;
   readonly watchers?: BacklogWatchers | undefined;
 }
 
@@ -115,8 +105,6 @@ export class LeaderContext implements DispatchContext {
   readonly dedupRule: NonNullable<PartitionLimits['dedupRule']>;
   readonly senderRule: PartitionLimits['senderRule'];
   readonly drawTermNonce: () => number;
-  readonly payloadBytesMax: PartitionLimits['payloadBytesMax'];
-  readonly featureLevel: () => number;
   readonly watchers: BacklogWatchers;
   readonly limited: BacklogLimits;
   readonly entryReadQueue = new EntryReadQueue((group, offsets) =>
@@ -168,9 +156,7 @@ export class LeaderContext implements DispatchContext {
       dedupRule = () => undefined,
       senderRule,
       drawTermNonce = () => 0,
-      payloadBytesMax,
     } = sizes;
-    this.featureLevel = sizes.featureLevel ?? (() => supportedFeatureLevel);
     this.watchers = sizes.watchers ?? noWatchers;
     this.log = log;
     this.leaderEpoch = log.leaderEpoch;
@@ -178,7 +164,6 @@ export class LeaderContext implements DispatchContext {
     this.dedupRule = dedupRule;
     this.senderRule = senderRule;
     this.drawTermNonce = drawTermNonce;
-    this.payloadBytesMax = payloadBytesMax;
     this.#deadMax = deadMax;
     this.sliceMax = sliceMax;
     this.sliceBudget = sliceMax;
@@ -428,7 +413,7 @@ export class LeaderContext implements DispatchContext {
   /** Whether an entry is an ack whose kept ids can remember their users (acked-ids.ts). */
   #keepsOwners({ group, outcome }: ISettled): boolean {
     const keepsIds = this.state.groups.get(group ?? 0)?.definition.keepAckedIds === true;
-    return keepsIds && outcome === Outcome.ACKED && this.featureLevel() >= keptOwnersFeatureLevel;
+    return keepsIds && outcome === Outcome.ACKED;
   }
 
   /**

@@ -1,6 +1,5 @@
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { lacksDiskSpace, limits } from '../../../proto/limits.ts';
-import { earlyTrimsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { AttemptHistory, WorkerReport } from '../diagnosis/attempts/attempt-history.ts';
 import { backlogOf, type GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import type { LeaseHolder } from '../dispatch/leases/lease.ts';
@@ -359,8 +358,7 @@ export class PartitionLeader {
     committed: ({ end }) => this.#advance(end),
     notStored: ({ from, code }) => this.#notStored(from, code),
     trim: ({ below, early = null }) => {
-      const isKnown = this.#leader.featureLevel() >= earlyTrimsFeatureLevel;
-      this.#leader.append({ trimmed: { below, early: isKnown ? early : null } });
+      this.#leader.append({ trimmed: { below, early } });
     },
     watch: (input) => this.#parts.feeds.watch(input),
     tick: () => {

@@ -1,4 +1,3 @@
-import { limits } from '../../../proto/limits.ts';
 import { type IEntry, Outcome } from '../../../proto/log/protobuf-types.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import type { EndingMessage, Lease } from '../dispatch/leases/lease.ts';
@@ -68,17 +67,17 @@ interface AckBatch {
   resultBytes: number;
 }
 
-/**
- * Collects the acks of one request into entries. The results of an entry are never larger than the
- * largest message.
- */
+/** The most bytes of results in one entry. */
+const entryResultBytesMax = 1024 * 1024;
+
+/** Collects the acks of one request into entries. */
 export class AckCollector {
   readonly #batches: AckBatch[] = [];
 
   add(lease: Lease, result: MessageResult | undefined): void {
     const bytes = result?.payload.length ?? 0;
     let batch = this.#batches.at(-1);
-    if (batch === undefined || batch.resultBytes + bytes > limits.earlierPayloadBytesMax) {
+    if (batch === undefined || batch.resultBytes + bytes > entryResultBytesMax) {
       batch = { leases: [], results: [], resultBytes: 0 };
       this.#batches.push(batch);
     }

@@ -1,12 +1,12 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { OneQueueLeader, offsetsOf } from '../partition/test/one-queue-leader.ts';
+import { storeOldRule } from '../partition/test/postpone-rig.ts';
 
 const hour = 3_600_000;
 const flood = { user: 'flood' };
 const other = { user: 'other' };
 const ack = { kind: 'ack' } as const;
-const belowLevel9 = { featureLevel: () => 8 };
 
 function postpone(
   leader: OneQueueLeader,
@@ -45,10 +45,10 @@ test('matches wait until the rule ends, also those that arrive later, and the ot
   );
 });
 
-test('below level 9, matches run one by one at a rate, and keep their slots across a restart', () => {
-  const leader = new OneQueueLeader(belowLevel9);
+test('under a rule of level 8, matches run one by one at a rate, and keep their slots across a restart', () => {
+  const leader = new OneQueueLeader();
   leader.send(flood, flood, flood);
-  postpone(leader, { rate: '1/s' });
+  storeOldRule(leader, 8, { rate: '1/s' });
   leader.checkpoint();
   leader.restart();
   leader.send(flood);
@@ -122,17 +122,17 @@ test('the undo ends the rule, and readies no delayed or retrying message', () =>
   assert.equal([work(leader).length, leader.group.scheduled.count], [4, 2]);
 });
 
-test('below level 9, a second rule gives its matches new times, and the others keep theirs', () => {
-  const leader = new OneQueueLeader(belowLevel9);
+test('a new rule gives the matches of a rule of level 8 new times, and the others keep theirs', () => {
+  const leader = new OneQueueLeader();
   leader.send(
     { ...flood, key: 'a' },
     { ...flood, key: 'b' },
     { ...flood, key: 'a' },
     { ...flood, key: 'a' },
   );
-  postpone(leader);
-  postpone(leader, { search: 'key:a', rate: '1/m' });
-  assert.equal(waits(leader), [hour, 60_000, 120_000]);
+  storeOldRule(leader, 8);
+  postpone(leader, { search: 'key:a', forMs: 60_000 });
+  assert.equal(waits(leader), [60_000, hour, 60_000, 60_000]);
   postpone(leader, { forMs: 5_000 });
   assert.equal(waits(leader), [5_000, 5_000, 5_000, 5_000]);
 });
@@ -148,8 +148,8 @@ test('in an ordered queue a match keeps its position, and blocks its key', () =>
   assert.equal(work(leader), ['flood', 'other']);
 });
 
-test('below level 9, a match that would expire stays ready and is counted, and so does one whose key would', () => {
-  const leader = new OneQueueLeader({ ordered: 'key', ...belowLevel9 });
+test('under a rule of level 8, a match that would expire stays ready and is counted, and so does one whose key would', () => {
+  const leader = new OneQueueLeader({ ordered: 'key' });
   const soon = { ttlMs: 60_000 };
   leader.send(
     { ...flood, ...soon },
@@ -157,7 +157,7 @@ test('below level 9, a match that would expire stays ready and is counted, and s
     { ...other, ...soon, key: 'a' },
     { ...flood, key: 'b' },
   );
-  postpone(leader);
+  storeOldRule(leader, 8);
   assert.equal(leader.partition.postponeProgress(1)!.left, { expiring: 2, overLimit: 0 });
   assert.equal(work(leader), ['flood', 'flood', 'other']);
 });

@@ -13,6 +13,7 @@ import {
   queueWith,
   runWorkers,
   sendersOf,
+  storeOldRule,
   times,
 } from '../partition/test/postpone-rig.ts';
 
@@ -158,12 +159,11 @@ test('the jobs of an earlier timed rule follow a change of the time to live', ()
 });
 
 test('a rule from level 8 or 9 goes on working beside a new one', () => {
-  for (let level of [8, 9]) {
-    const leader = queueWith({ featureLevel: () => level });
+  for (const level of [8, 9] as const) {
+    const leader = queueWith();
     leader.send(a, b, b, b);
-    postpone(leader, { search: 'sender:b', rate: '1/m' });
+    storeOldRule(leader, level, { search: 'sender:b', rate: '1/m' });
 
-    level = 10;
     postpone(leader, timedA);
     leader.checkpoint();
     leader.restart();

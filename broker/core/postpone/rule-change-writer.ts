@@ -1,9 +1,4 @@
 import { limits } from '../../../proto/limits.ts';
-import {
-  conditionsFeatureLevel,
-  ruleIdFeatureLevel,
-  ruleWindowsFeatureLevel,
-} from '../../../proto/log/feature-level.ts';
 import type { IPostponeRule } from '../../../proto/log/protobuf-types.ts';
 import { BrokerError } from '../broker-error.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
@@ -12,7 +7,7 @@ import type { InputOf } from '../partition/input-and-effect-types.ts';
 import type { LeaderContext } from '../partition/leader-context.ts';
 import { parseSearchInSteps } from '../search/parse-search.ts';
 import { postponedCount } from './postponed-state-lookups.ts';
-import { followsTtl, hasConditions } from './stored-postpone-rule.ts';
+import { hasConditions } from './stored-postpone-rule.ts';
 
 /** Appends the entries that set, undo and end rules of postponement. */
 export class RuleChangeWriter {
@@ -55,21 +50,15 @@ export class RuleChangeWriter {
       return;
     }
 
-    // The node that was called, or an earlier leader, may have learnt the level before this one.
-    const provesLevel = or.length > 0 || whenIdle || maxLeased || followsTtl(group.postponeRule);
-    const hasLevel = provesLevel || leader.featureLevel() >= conditionsFeatureLevel;
-    const hasIds = group.postponeRule?.id || leader.featureLevel() >= ruleIdFeatureLevel;
-    const handsOverWindow = rate !== '' && leader.featureLevel() >= ruleWindowsFeatureLevel;
-
     const last = this.#appendRule(group, {
       search,
       or: [...or],
-      ...(hasLevel && { isCorrected: true }),
-      ...(hasIds && { id: this.#idFor(group, Boolean(whenIdle || maxLeased || rate)) }),
+      isCorrected: true,
+      id: this.#idFor(group, Boolean(whenIdle || maxLeased || rate)),
       ...(whenIdle && { whenIdle }),
       ...(maxLeased && { maxLeased }),
       rate,
-      ...(handsOverWindow && { handsOverWindow }),
+      ...(rate !== '' && { handsOverWindow: true }),
       partitions,
       by,
       until: Math.ceil(leader.now + forMs),

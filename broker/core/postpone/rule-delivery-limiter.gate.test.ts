@@ -14,6 +14,7 @@ import {
   queueWith,
   runWorkers,
   sendersOf,
+  storeOldRule,
   times,
 } from '../partition/test/postpone-rig.ts';
 
@@ -152,27 +153,23 @@ test('a rule covers the matches of each of its searches', () => {
   assert.is(refusal.refused, 'invalid_search');
 });
 
-test('at level 9, a replacing rule takes over all postponed messages, with or without conditions', () => {
-  const leader = queueWith({ sliceMax: 2, featureLevel: () => 9 });
+test('a stored rule of level 9 has its conditions, also for the messages of the rule that it replaced', () => {
+  const leader = queueWith({ sliceMax: 2 });
   leader.send(...times(5, flood));
-  postpone(leader, { forMs: minute });
-  postpone(leader, { search: 'sender:nobody', maxLeased: 1 });
-  leader.pass(2 * minute);
-  assert.is(leader.receive(10).length, 1);
+  storeOldRule(leader, 9, { whenIdle: true, rate: '1/h' });
+  storeOldRule(leader, 9, { search: 'sender:nobody', maxLeased: 1 });
 
-  postpone(leader, { search: 'sender:nobody', forMs: minute });
-  assert.equal([leader.receive(10).length, counts(leader).postponed], [0, 4]);
-  leader.pass(minute);
-  assert.equal([leader.receive(10).length, leader.group.postponeRule], [4, undefined]);
+  leader.pass(2 * minute);
+  assert.equal([leader.receive(10).length, counts(leader).postponed], [1, 4]);
+  leader.settle(leader.leased, ack);
+  assert.is(drain(leader).length, 4);
 });
 
 test('slots from below level 9 are kept after the upgrade', () => {
-  let level = 8;
-  const leader = queueWith({ featureLevel: () => level });
+  const leader = queueWith();
   leader.send(...times(3, flood));
-  postpone(leader, { rate: '1/m', forMs: 1_000 });
+  storeOldRule(leader, 8, { rate: '1/m', forMs: 1_000 });
 
-  level = 9;
   leader.checkpoint();
   leader.restart();
   const begun = runWorkers(leader, { forMs: 3 * minute });

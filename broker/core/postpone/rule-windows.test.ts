@@ -9,6 +9,7 @@ import {
   postpone,
   queueWith,
   runWorkers,
+  storeOldRule,
   times,
 } from '../partition/test/postpone-rig.ts';
 
@@ -26,18 +27,17 @@ const plannedChanges: Record<string, (leader: OneQueueLeader) => void> = {
   },
 };
 
-function withRule(options: Parameters<typeof queueWith>[0] = {}): OneQueueLeader {
-  const leader = queueWith(options);
+function withRule(): OneQueueLeader {
+  const leader = queueWith();
   leader.send(...times(200, flood));
   postpone(leader, { rate: '60/h', forMs: 9 * hour });
   return leader;
 }
 
 function afterUpgrade(): OneQueueLeader {
-  let level = 10;
-  const leader = withRule({ featureLevel: () => level });
-  leader.restart();
-  level = 11;
+  const leader = queueWith();
+  leader.send(...times(200, flood));
+  storeOldRule(leader, 10, { rate: '60/h', forMs: 9 * hour });
   return leader;
 }
 
@@ -72,16 +72,6 @@ for (const [name, changeLeader] of Object.entries(plannedChanges)) {
     assert.equal([senders.flood?.length, senders.second?.length], [5, 10]);
   });
 
-  test(`below feature level 11, ${name} logs no window and allows no burst`, () => {
-    const leader = withRule({ featureLevel: () => 10 });
-    assert.is(drain(leader).length, 60);
-
-    changeLeader(leader);
-    assert.is(drain(leader).length, 1);
-    assert.not(leader.log.some(({ leases }) => leases?.ruleWindows?.length));
-    assert.not(leader.group.postponeRule!.handsOverWindow);
-  });
-
   test(`an even rate continues through ${name}`, () => {
     const leader = afterUpgrade();
     assert.is(countAfter(leader, 2.5 * minute), 3);
@@ -99,6 +89,10 @@ test('after an upgrade, a stored rule gives waiting workers the whole rate at an
     begun.map(({ at }) => Math.round(at / 1_000)),
     [0, 60, 120, 180, 240],
   );
+});
+
+test('after an upgrade, a stored rule allows no burst', () => {
+  assert.is(drain(afterUpgrade()).length, 1);
 });
 
 test('one period after an upgrade, a stored rule has its whole rate', () => {

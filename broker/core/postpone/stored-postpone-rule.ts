@@ -95,7 +95,7 @@ export function decodePostponeRule(stored: IPostponeRule): PostponeRule {
   };
 }
 
-/** A rule with the fields that checkpoints and nodes of all releases know. */
+/** A rule in the form that checkpoints store, and that nodes exchange. */
 export function encodePostponeRule({ kind, id, ...fields }: PostponeRule) {
   return { ...fields, ...(kind !== 'turns' && { isCorrected: true }), ...(id > 0 && { id }) };
 }

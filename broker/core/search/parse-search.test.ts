@@ -5,7 +5,7 @@ import { causeIdOf } from '../../../proto/shared/diagnosis/error-pattern.ts';
 import { stepBytes } from '../../../proto/shared/text/json/json-reader.ts';
 import { celeryMessage } from '../../test/rig/samples/celery-message.ts';
 import { BrokerError } from '../broker-error.ts';
-import { parseSearch, parseSearchInSteps, searchFeatureLevel } from './parse-search.ts';
+import { parseSearch, parseSearchInSteps } from './parse-search.ts';
 import type { SearchedMessage } from './search-predicate-types.ts';
 
 const now = Date.parse('2030-01-31T12:00:00Z');
@@ -297,15 +297,6 @@ test('a long list is tested to its end, in many short steps', () => {
     }
     assert.ok(step.value, search);
     assert.ok(count >= Math.floor(200_000 / stepBytes) - 1, `${search}: ${count} steps`);
-  }
-});
-
-test('only the terms that an older leader refuses need feature level 8', () => {
-  for (const search of ['a !size:5', 'EXACT.key:a', 'attempts:1..2']) {
-    assert.is(searchFeatureLevel(search), 8, search);
-  }
-  for (const search of ['size', 'json.size:1..2', '"exact.key:a"', '']) {
-    assert.is(searchFeatureLevel(search), 1, search);
   }
 });
 

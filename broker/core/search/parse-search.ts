@@ -1,5 +1,4 @@
 import { limits } from '../../../proto/limits.ts';
-import { exactSearchFeatureLevel, firstFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { causeIdOf } from '../../../proto/shared/diagnosis/error-pattern.ts';
 import { runAllSteps } from '../../../proto/shared/stepwise-work.ts';
 import { decimalOf } from '../../../proto/shared/text/decimal.ts';
@@ -78,14 +77,6 @@ export function parseSearchInSteps(
 export function parseSearch(text: string, now: number): SearchPredicate {
   const search = parseSearchInSteps(text, now);
   return (searched) => runAllSteps(search(searched));
-}
-
-/** The feature level from which every leader knows the terms of a search. */
-export function searchFeatureLevel(text: string): number {
-  const isNew = ({ field = '', value = '' }: ParsedTerm) =>
-    /^(?:size$|exact\.)/i.test(field) ||
-    (/^(?:attempts|priority)$/i.test(field) && value.includes('..'));
-  return termsOf(text).some(isNew) ? exactSearchFeatureLevel : firstFeatureLevel;
 }
 
 function checked(term: ParsedTerm, index: number, search: string): WholeTerm {

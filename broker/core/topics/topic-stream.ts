@@ -139,7 +139,8 @@ export class TopicStream {
     this.unorderedTimeRanges.trim(below);
   }
 
-  encode(storedUntil: number, withTimeOrder = false): Uint8Array {
+  /** The hash leaves out the time order, because an old checkpoint does not have it. */
+  encode(storedUntil: number, isHashed: boolean): Uint8Array {
     return TopicState.encode({
       definition: encodeTopicDefinition(this.definition),
       accepted: this.accepted,
@@ -153,7 +154,7 @@ export class TopicStream {
       spanTimes: this.#span.samples.map(({ at }) => at),
       storedUntil,
       sealed: this.isSealed || null,
-      timeOrder: withTimeOrder ? this.unorderedTimeRanges.encode() : null,
+      timeOrder: isHashed ? null : this.unorderedTimeRanges.encode(),
     }).finish();
   }
 

@@ -28,13 +28,13 @@ export async function openStartupPage(
   const at = toListenAddress(url, context);
   const respond: RequestListener = ({ url: target = '' }, response) => {
     const [path] = target.split('?');
-    // Without this header, clients would take the node for one of an older release.
+    // Clients recognise a node by this header.
     response.setHeader(identityHeader, identityText({ cluster: '' }));
     const send = (status: number, type: string, body: object) =>
       response
         .writeHead(status, { 'content-type': type, connection: 'close' })
         .end(JSON.stringify(body));
-    // Clients of every release try another node after this code.
+    // Clients try another node after this code.
     const code = 'shutting_down';
     const { status, sentence: title } = errorCatalogue[code];
     if (path === '/healthz') {

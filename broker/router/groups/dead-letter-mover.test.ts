@@ -153,11 +153,26 @@ test('a moved letter counts as dead and not as dropped, and its history names it
     });
   }));
 
-for (const [what, maxFeatureLevel] of Object.entries({ 'a restart': 6, 'an upgrade': 5 })) {
+/** Makes a node store its messages without a term nonce, as below feature level 6. */
+function omitTermNonces({ runtime }: RuntimeRig): void {
+  for (const { log } of runtime.queueRunners) {
+    const append = log.append.bind(log);
+    log.append = (entry, stream) => {
+      delete entry.message?.mark;
+      return append(entry, stream);
+    };
+  }
+}
+
+for (const [what, prepare] of Object.entries({
+  'a restart': () => {},
+  'an upgrade': omitTermNonces,
+})) {
   test(`${what} between the copy and the deletion makes no duplicate, and changes no UUID`, async () => {
     const storage = new MemoryStorageAdapter();
     const uuids = await withRuntime(
       async (rig) => {
+        prepare(rig);
         await createQueues(rig, { dedupWindowMs: 0 });
         interceptDeletion(rig, () => new Promise(() => {}));
         await send(rig, 'a');
@@ -167,11 +182,10 @@ for (const [what, maxFeatureLevel] of Object.entries({ 'a restart': 6, 'an upgra
         await send(rig, 'b');
         return [...(await ready(rig)), ...(await ready(rig, 'q'))].map(sqsIdOf);
       },
-      { storage, maxFeatureLevel },
+      { storage },
     );
     await withRuntime(
       async (rig) => {
-        await tickUntil(rig, 'the level rises', () => rig.runtime.featureLevel.current >= 6);
         await kill(rig);
         await deadAre(rig, 0);
         assert.equal(await texts(rig), ['a', 'b']);

@@ -5,7 +5,6 @@
 // The entry that deletes a letter keeps the copy. After a restore the target may be older than the
 // source, so the copies in the source's history are sent again. The target recognises those that it
 // has by their keys.
-import { jobOriginsFeatureLevel, termNonceFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { sqsIdOf, toMessageUuid } from '../../../proto/log/message-uuid.ts';
 import { Entry, type IMovedLetter } from '../../../proto/log/protobuf-types.ts';
 import { deadHeaderPrefix } from '../../../proto/options.ts';
@@ -205,23 +204,9 @@ async function copyLetter(
   if (mark) {
     copy.origin = sqsIdOf(letter);
   }
-  if (catalog.runtime.featureLevel.current >= jobOriginsFeatureLevel) {
-    copy.job = jobOriginOf(record!, {
-      message: entry.message!,
-      offset,
-      sentAt: letter.publishedAt,
-    });
-  }
+  copy.job = jobOriginOf(record!, { message: entry.message!, offset, sentAt: letter.publishedAt });
   const sent = await sendCopy(catalog, { offset, queue: target.name, copy });
-  if (typeof sent === 'string') {
-    return sent;
-  }
-  return {
-    offset,
-    size,
-    at,
-    moved: catalog.runtime.featureLevel.current >= termNonceFeatureLevel ? sent : undefined,
-  };
+  return typeof sent === 'string' ? sent : { offset, size, at, moved: sent };
 }
 
 /**

@@ -2,26 +2,16 @@
 // limit of a subscription are divided among its partitions, once, when the rule is set.
 import type { PostponeRequest } from '../../../proto/http/search-matches.ts';
 import { limits } from '../../../proto/limits.ts';
-import { conditionsFeatureLevel } from '../../../proto/log/feature-level.ts';
-import type { CatalogService, RoutingTarget } from '../catalog-service.ts';
+import type { RoutingTarget } from '../catalog-service.ts';
 import type { PartitionPort } from '../partition-ports.ts';
 
 /** The limits of the search that finds out whether a partition has matches. */
 const firstMatches = { rows: 200, looks: 10_000, bytes: 8 * 1024 * 1024 };
 
-/** The rule that each partition of a group gets. Rejects with `upgrade_needed`. */
-export async function postponeRuleOf(
-  catalog: CatalogService,
-  target: RoutingTarget,
-  request: PostponeRequest,
-) {
+/** The rule that each partition of a group gets. */
+export async function postponeRuleOf(target: RoutingTarget, request: PostponeRequest) {
   const { search, or = [], whenIdle, maxLeased, rate = '' } = request;
-  if (or.length > 0 || whenIdle || maxLeased) {
-    await catalog.runtime.featureLevel.ensure(conditionsFeatureLevel);
-  }
-
-  const hasLevel = catalog.state.featureLevel >= conditionsFeatureLevel;
-  const isShared = hasLevel && Boolean(rate || maxLeased);
+  const isShared = Boolean(rate || maxLeased);
   const partitions = isShared ? await countSharing(target, [search, ...or]) : target.ports.length;
   const leasedInEach = maxLeased && Math.max(1, Math.floor(maxLeased / partitions));
 

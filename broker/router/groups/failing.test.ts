@@ -138,30 +138,4 @@ test('a subscription is counted, judged and retried over all its partitions', ()
     assert.is((await subscriptions.get(ann, 'q')).retrying, 5);
   }));
 
-test('the count is absent while an older release leads, and the verdict still works', () =>
-  withRuntime(async (rig) => {
-    await rig.router.createQueue(ann, 'q', {});
-    const query = async (runner: never, asked: never) =>
-      ((await rig.runtime.query(runner, asked)) as GroupPart[]).map(
-        ({ retrying, symptoms, ...known }) => known,
-      );
-    const router = new NodeRouter(override(rig.runtime, { query }), 'memory');
-    assert.not('retrying' in (await router.getQueue(ann, 'q')));
-    assert.equal(await tools({ router }).why(), ['0 ready, 0 leased, in 0/s, out 0/s.']);
-  }));
-
-test('below feature level 5, a retry and the list of retrying messages ask for an upgrade', () =>
-  withNode({ maxFeatureLevel: 4 }, async ({ address, adminToken }) => {
-    const headers = { authorization: `Bearer ${adminToken}`, 'content-type': 'application/json' };
-    const codeOf = async (path: string, body?: object) => {
-      const post = body && { method: 'POST', body: JSON.stringify(body) };
-      const response = await fetch(`${address}/v1/queues${path}`, { headers, ...post });
-      return ((await response.json()) as { code?: string }).code;
-    };
-    await codeOf('', { name: 'q' });
-    assert.is(await codeOf('/q/retry', {}), 'upgrade_needed');
-    assert.is(await codeOf('/q/messages?state=retrying'), 'upgrade_needed');
-    assert.is(await codeOf('/q/messages?state=scheduled'), undefined);
-  }));
-
 test.run();

@@ -1,4 +1,3 @@
-import { groupOptions } from '../../../proto/options.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import {
   isDeadToOutdated,
@@ -33,11 +32,6 @@ export class GroupDefinitionLookup {
 
   constructor(catalog: CatalogService) {
     this.#catalog = catalog;
-  }
-
-  /** Whether the cluster's feature level has the option `deadTtlMs`. */
-  get takesDeadTtl(): boolean {
-    return this.#catalog.state.featureLevel >= groupOptions.deadTtlMs.level;
   }
 
   /**

@@ -5,16 +5,6 @@ import {
   type RetryRequest,
 } from '../../../proto/http/messages.ts';
 import { PurgeRequest } from '../../../proto/http/queues.ts';
-import {
-  comparisonFeatureLevel,
-  finishedFeatureLevel,
-  leasesFeatureLevel,
-  longHandlesFeatureLevel,
-  progressFeatureLevel,
-  retryFeatureLevel,
-  takeBackFeatureLevel,
-  untriedFeatureLevel,
-} from '../../../proto/log/feature-level.ts';
 import type { IEntry } from '../../../proto/log/protobuf-types.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { BrokerError } from '../../core/broker-error.ts';
@@ -46,7 +36,7 @@ import { checkFields, checkReceive, checkSettle } from '../input-checks.ts';
 import type { SearchedPage } from '../lists/list-types.ts';
 import { consumerViews } from '../lists/resource-views.ts';
 import type { ConsumerView, WorkerView } from '../lists/view-types.ts';
-import { checkSearch, checkState } from '../messages/check-search.ts';
+import { checkSearch } from '../messages/check-search.ts';
 import type {
   BrowsedMessage,
   BrowseMessages,
@@ -80,17 +70,12 @@ export class GroupMessageService implements GroupCalls {
   /** Counts receive calls, so that each starts at another partition of a subscription. */
   #roundRobin = 0;
   readonly #steady = () => this.#catalog.runtime.steadyNow;
-  readonly #ensureRetries = () => this.#catalog.runtime.featureLevel.ensure(retryFeatureLevel);
 
   constructor(catalog: CatalogService, kind: GroupKind) {
     this.#catalog = catalog;
     this.#kind = kind;
     this.matches = new SearchMatchService(catalog, kind);
     this.#leaseKey = leaseKeyOf(catalog.runtime.cluster.leaseSecret);
-  }
-
-  get takesProcess(): boolean {
-    return this.#catalog.state.featureLevel >= comparisonFeatureLevel;
   }
 
   async receive(
@@ -105,12 +90,6 @@ export class GroupMessageService implements GroupCalls {
       user: actor.user,
       token: actor.token?.id,
     };
-    if (consumer.process && !this.takesProcess) {
-      consumer.process = undefined;
-    }
-    if (consumer.retries && this.#catalog.state.featureLevel < untriedFeatureLevel) {
-      consumer.retries = undefined;
-    }
 
     this.#roundRobin += 1;
     const roundRobin = this.#roundRobin;
@@ -164,16 +143,12 @@ export class GroupMessageService implements GroupCalls {
       ...(request?.ignoresMaxAttempts === true && { ignoresMaxAttempts: true }),
     };
 
-    if (late) {
-      await this.#catalog.runtime.featureLevel.ensure(leasesFeatureLevel);
-    }
     if (checked.extend.some(({ progress }) => progress !== undefined)) {
       this.#catalog.runtime.memory.mustHaveRoom(actor.user, 'receive');
-      await this.#catalog.runtime.featureLevel.ensure(progressFeatureLevel);
     }
 
     const withResults =
-      ackWithResult.length === 0 ? [] : await resultAcks(this.#catalog, this.#kind, ackWithResult);
+      ackWithResult.length === 0 ? [] : resultAcks(this.#catalog, this.#kind, ackWithResult);
     return await this.#use(actor, 'settle', name, (target) =>
       this.#settle(actor, target, actionsOf(checked, withResults), rules),
     );
@@ -185,12 +160,8 @@ export class GroupMessageService implements GroupCalls {
     query: BrowseMessages,
     signal?: AbortSignal,
   ): Promise<SearchedPage<BrowsedMessage>> {
-    return this.#use(actor, 'browse', name, async (target) => {
-      await checkSearch(this.#catalog, query.search);
-      if (query.state === 'retrying') {
-        await this.#ensureRetries();
-      }
-      await checkState(this.#catalog, query.state);
+    return this.#use(actor, 'browse', name, (target) => {
+      checkSearch(query.search);
       return browseMessages(target, query, signal);
     });
   }
@@ -201,9 +172,8 @@ export class GroupMessageService implements GroupCalls {
     query: FinishedQuery,
     signal?: AbortSignal,
   ): Promise<FinishedPage> {
-    return this.#use(actor, 'browse', name, async (target) => {
-      await this.#catalog.runtime.featureLevel.ensure(finishedFeatureLevel);
-      await checkSearch(this.#catalog, query.search);
+    return this.#use(actor, 'browse', name, (target) => {
+      checkSearch(query.search);
       return readFinished(target, query, signal);
     });
   }
@@ -215,7 +185,6 @@ export class GroupMessageService implements GroupCalls {
     attempt: number | undefined,
   ): Promise<TakeBackOutcome> {
     return this.#use(actor, 'redrive', name, async (target) => {
-      await this.#catalog.runtime.featureLevel.ensure(takeBackFeatureLevel);
       const { port, offset } = await this.#positionOf(target, id);
       const reply = await port.request({
         type: 'takeBack',
@@ -292,9 +261,6 @@ export class GroupMessageService implements GroupCalls {
       if (ids?.length !== 0) {
         checkFields(RedriveRequest, { ids });
       }
-      if (how.type === 'retry') {
-        await this.#ensureRetries();
-      }
       const chosen = ids && Map.groupBy(ids.map(parseMessageId), ({ partition }) => partition);
       for (const partition of chosen?.keys() ?? []) {
         if (target.port(partition) !== undefined) {
@@ -347,9 +313,7 @@ export class GroupMessageService implements GroupCalls {
 
   workers(actor: Actor, name: string): Promise<readonly WorkerView[]> {
     return this.#use(actor, 'browse', name, async (target) => {
-      const { runtime } = this.#catalog;
-      await runtime.featureLevel.ensure(comparisonFeatureLevel);
-      return workerViews(await gatherWorkers(target), runtime.now);
+      return workerViews(await gatherWorkers(target), this.#catalog.runtime.now);
     });
   }
 
@@ -453,10 +417,7 @@ export class GroupMessageService implements GroupCalls {
       });
       const { outcomes } = expectReply('settled', reply);
       for (const [at, outcome] of outcomes.entries()) {
-        results[indexes[at]!] =
-          'refused' in outcome
-            ? refusalOf(outcome)
-            : withHoldResult(outcome, items[at]!.action, target);
+        results[indexes[at]!] = 'refused' in outcome ? refusalOf(outcome) : outcome;
       }
     });
 
@@ -486,7 +447,7 @@ export class GroupMessageService implements GroupCalls {
     if (takenBack) {
       delivery.takenBack = takenBack;
     }
-    if (revivedAt && this.#catalog.state.featureLevel >= longHandlesFeatureLevel) {
+    if (revivedAt) {
       delivery.revivedAt = revivedAt;
     }
     if (maker && message.address !== delivery.address) {
@@ -499,18 +460,6 @@ export class GroupMessageService implements GroupCalls {
 type LeaseAction = readonly [lease: string, action: SettleAction];
 
 const plainAck: SettleAction = { kind: 'ack' };
-
-/** Says why a nack has held nothing, for a leader that is too old to know holds. */
-function withHoldResult(
-  outcome: Exclude<SettleOutcome, RefusedOutcome>,
-  action: SettleAction,
-  { record }: RoutingTarget,
-): SettleResult {
-  if (action.kind !== 'nack' || !action.hold || outcome.outcome !== 'returned' || outcome.heldMs) {
-    return outcome;
-  }
-  return (record as GroupRecord).options.maxHoldMs ? outcome : { ...outcome, notHeld: 'no_option' };
-}
 
 function actionsOf(request: SettleRequest, withResults: readonly LeaseAction[]): LeaseAction[] {
   const actions = request.ack.map((lease): LeaseAction => [lease, plainAck]);

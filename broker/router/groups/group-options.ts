@@ -3,7 +3,6 @@
 
 import { QueueOptionsPatch } from '../../../proto/http/queues.ts';
 import { limits } from '../../../proto/limits.ts';
-import { sqsRulesFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { OptionSpec } from '../../../proto/option-spec.ts';
 import {
   type GroupOptions,
@@ -151,9 +150,7 @@ export function withCheckedTargets<D extends Pick<GroupRecord, 'name' | 'owner' 
     isSqs = false,
   }: { readonly before?: LoggedOptions; readonly isSqs?: boolean | undefined } = {},
 ): D {
-  const hasSqsRules = catalog.state.featureLevel >= sqsRulesFeatureLevel;
-  const hasDefaultAttempts =
-    hasSqsRules && before === undefined && patch?.maxAttempts === undefined;
+  const hasDefaultAttempts = before === undefined && patch?.maxAttempts === undefined;
   const flagged = hasDefaultAttempts
     ? { ...defined, options: { ...defined.options, hasDefaultAttempts } }
     : defined;
@@ -165,7 +162,7 @@ export function withCheckedTargets<D extends Pick<GroupRecord, 'name' | 'owner' 
   const route = { queueId, setBy: actor.user, token: actor.token?.id ?? null };
   const options = {
     ...checked.options,
-    deadRoute: isSqs && hasSqsRules ? { ...route, isSqsPolicy: true } : route,
+    deadRoute: isSqs ? { ...route, isSqsPolicy: true } : route,
   };
   // The caller has checked the token's expiry. The owner may get the permissions later, as in a
   // definitions file.

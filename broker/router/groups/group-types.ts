@@ -25,8 +25,6 @@ export type PurgeScope = 'waiting' | 'dead' | 'all';
 
 /** The calls that queues and subscriptions have in common. */
 export interface GroupCalls {
-  /** Whether every node of the cluster takes the field `process` in a receive. */
-  readonly takesProcess?: boolean;
   /**
    * Leases messages of a queue or subscription, waiting up to `request.waitMs` for one. Returns
    * none if `signal` aborts. Release messages that you cannot pass on, so that no delivery attempt

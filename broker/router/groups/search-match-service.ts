@@ -7,7 +7,6 @@ import {
   type RetryPostponedResult,
 } from '../../../proto/http/search-matches.ts';
 import { limits } from '../../../proto/limits.ts';
-import { matchesFeatureLevel, ruleIdFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { mergePartitionRules } from '../../../proto/shared/merge-postpone-rules.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { parseRate, rateRule } from '../../../proto/shared/text/parse-rate.ts';
@@ -23,7 +22,6 @@ import type { GroupPart, PostponementPart } from '../../runtime/queries/partitio
 import type { CatalogService, RoutingTarget } from '../catalog-service.ts';
 import { checkFields } from '../input-checks.ts';
 import type { GroupView } from '../lists/view-types.ts';
-import { checkState } from '../messages/check-search.ts';
 import { pageOfGroup } from '../messages/read-messages.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
 import { postponeRuleOf } from './divide-postpone-rule.ts';
@@ -56,7 +54,6 @@ export class SearchMatchService {
       checkFields(MatchesQuery, query);
       const { state = 'ready', search = '', limit = limits.matchesMax } = query;
       parseSearchInSteps(search, 0);
-      await checkState(this.#catalog, state);
       const selection = { type: 'matches', group: target.record.id, state, search } as const;
       const {
         items,
@@ -93,7 +90,6 @@ export class SearchMatchService {
     return this.#use(actor, 'deleteMessage', name, async (target) => {
       checkFields(DeleteMatchesRequest, request);
       mustSelect(request.search);
-      await checkState(this.#catalog, request.state);
       if (Number.isNaN(Date.parse(request.newestAt))) {
         throw invalid('newestAt is not a time.');
       }
@@ -141,18 +137,18 @@ export class SearchMatchService {
     return this.#use(actor, 'deleteMessage', name, async (target) => {
       checkFields(PostponeRequest, request);
       mustBeRule(request);
-      const rule = { ...(await postponeRuleOf(this.#catalog, target, request)), by: actor.user };
+      const rule = { ...(await postponeRuleOf(target, request)), by: actor.user };
 
       await target.sumCounts((port) =>
         port.request({ type: 'postpone', group: target.record.id, ...rule }),
       );
       this.#catalog.recordLoss('postponed', actor, target.record);
-      return gatherPostponement(this.#catalog, target);
+      return gatherPostponement(target);
     });
   }
 
   postponement(actor: Actor, name: string): Promise<Postponement> {
-    return this.#use(actor, 'browse', name, (target) => gatherPostponement(this.#catalog, target));
+    return this.#use(actor, 'browse', name, (target) => gatherPostponement(target));
   }
 
   /** Ends the rule, and makes postponed messages ready. */
@@ -183,9 +179,8 @@ export class SearchMatchService {
     name: string,
     work: (target: RoutingTarget) => Promise<T>,
   ): Promise<T> {
-    return this.#catalog.use(actor, action, this.#kind, name, async (target) => {
+    return this.#catalog.use(actor, action, this.#kind, name, (target) => {
       authorized(this.#catalog.state, actor, 'browse', target.record);
-      await this.#catalog.runtime.featureLevel.ensure(matchesFeatureLevel);
       return work(target);
     });
   }
@@ -238,10 +233,7 @@ async function deleteBatch(
   ).count;
 }
 
-async function gatherPostponement(
-  { state }: CatalogService,
-  target: RoutingTarget,
-): Promise<Postponement> {
+async function gatherPostponement(target: RoutingTarget): Promise<Postponement> {
   const parts = await target.askAll((port) =>
     port.query({ type: 'postponement', group: target.record.id }),
   );
@@ -265,10 +257,7 @@ async function gatherPostponement(
     leftExpiring: sum((part) => part.rule?.left.expiring),
     leftOverLimit: sum((part) => part.rule?.left.overLimit),
   };
-  const earlier = state.featureLevel >= ruleIdFeatureLevel && {
-    postponedEarlier: sum((part) => part.postponedEarlier),
-  };
-  return { ...counts, ...earlier, rule };
+  return { ...counts, postponedEarlier: sum((part) => part.postponedEarlier), rule };
 }
 
 /** The fields of a group's view that describe postponement. They leave out the search. */
@@ -277,12 +266,11 @@ export function postponementFieldsOf(
 ): Pick<GroupView, 'postponed' | 'postponedEarlier' | 'runnable' | 'postponeRule'> {
   const postponed = sumOf(parts, (part) => part.postponed ?? 0);
   const postponedEarlier = sumOf(parts, (part) => part.postponedEarlier ?? 0);
-  const runnable = sumOf(parts, (part) => (part.postponed ? (part.runnable ?? Number.NaN) : 0));
+  const runnable = sumOf(parts, (part) => part.runnable ?? 0);
   const rule = mergePartitionRules(parts.flatMap(({ postponeRule }) => postponeRule ?? []));
   return {
-    ...(postponed > 0 && { postponed }),
+    ...(postponed > 0 && { postponed, runnable }),
     ...(postponedEarlier > 0 && { postponedEarlier }),
-    ...(postponed > 0 && runnable >= 0 && { runnable }),
     ...(rule && { postponeRule: shownRuleOf(rule) }),
   };
 }

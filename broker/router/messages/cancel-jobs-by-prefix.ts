@@ -5,7 +5,6 @@ import {
   type CancelPrefixResult,
   type PrefixCount,
 } from '../../../proto/http/unique-jobs.ts';
-import { groupOptions } from '../../../proto/options.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { type Actor, may } from '../../core/catalog/access/authorize.ts';
 import { authorized } from '../../core/catalog/access/resource-access.ts';
@@ -38,7 +37,7 @@ export class JobsByPrefix {
   count(actor: Actor, queue: string, prefix: string, signal?: AbortSignal): Promise<PrefixCount> {
     return this.#use(actor, queue, { prefix }, async (prefixTarget) => {
       // A job of another user is listed only for an actor who may read the whole queue.
-      const mayFind = ({ tokenHash = 0 }: PrefixedJob) =>
+      const mayFind = ({ tokenHash }: PrefixedJob) =>
         mayReadEnd(this.#catalog, actor, {
           queue: prefixTarget.record.id,
           sender: actor.user,
@@ -109,7 +108,7 @@ export class JobsByPrefix {
   ): Promise<T> {
     const catalog = this.#catalog;
     return catalog.use(actor, 'see', 'queue', name, async ({ record }) => {
-      const { state, ports, runtime } = catalog;
+      const { state, ports } = catalog;
       const isSender = await catalog.retryIfOutdated(
         () => this.#roleOf(actor, catalog.state.queueById(record.id) ?? record) === 'sender',
       );
@@ -118,7 +117,6 @@ export class JobsByPrefix {
       if (record.options.dedupUntil !== 'end') {
         throw new BrokerError('invalid_options', { detail: notUnique });
       }
-      await runtime.featureLevel.ensure(groupOptions.sendersCancel.level);
 
       const port = ports.ofQueue(record);
       const user = state.user(actor.user);

@@ -4,7 +4,6 @@
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { CopyRequest } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
-import { jobOriginsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { toMessageUuid } from '../../../proto/log/message-uuid.ts';
 import { hashText } from '../../../proto/log/partition-hash.ts';
 import { Entry, type IJobOrigin, type IMessage } from '../../../proto/log/protobuf-types.ts';
@@ -57,7 +56,6 @@ export async function copyMessages(
 
   const source = await catalog.retryIfOutdated(() => catalog.find(actor, 'receive', 'queue', from));
   await catalog.retryIfOutdated(() => catalog.find(actor, 'send', 'queue', to));
-  await catalog.runtime.featureLevel.ensure(jobOriginsFeatureLevel);
 
   const sourcePort = catalog.ports.ofQueue(source);
   const positions = ids.map(parseMessageId);

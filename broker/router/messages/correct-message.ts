@@ -1,6 +1,5 @@
 // Replaces a waiting message or a dead letter of a queue with a corrected one, in one log entry.
 
-import { repairsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { Entry, type IMessage } from '../../../proto/log/protobuf-types.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
@@ -43,7 +42,6 @@ export function correctMessage(
   return catalog.use(actor, 'deleteMessage', 'queue', given.queue, async (target) => {
     const { runtime, ports } = catalog;
     const queue = catalog.find(actor, 'send', 'queue', given.queue);
-    await runtime.featureLevel.ensure(repairsFeatureLevel);
     requireJournalCapacity(runtime);
     runtime.memory.mustHaveRoom(actor.user, 'send');
     const port = ports.ofQueue(queue);
@@ -61,7 +59,7 @@ export function correctMessage(
       replaces: { offset, ...location, isCorrected: true },
       ttlFrom: original.publishedAt,
     };
-    const producer = producerOf(catalog, actor, [given], { idempotencyKey });
+    const producer = producerOf(actor, [given], { idempotencyKey });
     const reply = await port.request({
       type: 'publish',
       messages: [{ message, sequence: 0, ttlMs: given.ttlMs }],

@@ -1,7 +1,6 @@
 // Finds and cancels the jobs of a queue by their dedup id.
 
 import type { CancelResult } from '../../../proto/http/unique-jobs.ts';
-import { jobsByIdFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { type AccessAction, type Actor, may } from '../../core/catalog/access/authorize.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
@@ -53,7 +52,6 @@ export function findJob(
     'queue',
     name,
     async ({ record }) => {
-      await catalog.runtime.featureLevel.ensure(jobsByIdFeatureLevel);
       const port = catalog.ports.ofQueue(record);
       const query = { type: 'job', group: record.id, dedupId } as const;
       let found = await port.query(query, signal);
@@ -115,7 +113,6 @@ export function cancelJob(
     'queue',
     name,
     async ({ record }) => {
-      await catalog.runtime.featureLevel.ensure(jobsByIdFeatureLevel);
       const port = catalog.ports.ofQueue(record);
       const mayCancelAnyJob = may(actor, 'deleteMessage', record);
       // Any other user may cancel only their own jobs, and not those of a deleted user who had the

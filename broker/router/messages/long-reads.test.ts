@@ -85,32 +85,4 @@ test('each read that walks messages stops when its client leaves', () =>
     }
   }));
 
-test('below feature level 8, a new term is refused and an old one works', () =>
-  withRuntime(
-    async (rig) => {
-      const { queues, topics } = rig.router;
-      await rig.router.createQueue(ann, 'q', {});
-      await topics.create(ann, 't', {});
-      await sendJobs(rig, 0, 1);
-      for (const search of ['size:>1', '!exact.json.a:1', 'attempts:0..1']) {
-        const query = { search, limit: 1 };
-        assert.is(
-          await refusalOf(queues.browse(ann, 'q', { ...query, state: 'ready' })),
-          'upgrade_needed',
-        );
-        assert.is(await refusalOf(queues.finished(ann, 'q', query)), 'upgrade_needed');
-        assert.is(
-          await refusalOf(topics.read(ann, 't', { ...query, ...fromStart })),
-          'upgrade_needed',
-        );
-      }
-      assert.is(
-        (await queues.browse(ann, 'q', { state: 'ready', search: '!json.a:1', limit: 1 })).items
-          .length,
-        1,
-      );
-    },
-    { maxFeatureLevel: 7 },
-  ));
-
 test.run();

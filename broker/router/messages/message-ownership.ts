@@ -1,6 +1,5 @@
 // Decides who the sender of a message is. A message stores only a name, and a freed name can have a
 // new user.
-import { accountAgeFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import type { UserRecord } from '../../core/catalog/catalog-record.ts';
 import type { CatalogState } from '../../core/catalog/catalog-state.ts';
@@ -13,7 +12,7 @@ interface SentMessage {
   /** The id of its queue or topic. */
   readonly stream: number;
   readonly sender: string;
-  /** Undefined if a leader before release 0.4.0 has responded. */
+  /** Undefined if the message was pruned. */
   readonly sentAt: number | undefined;
 }
 
@@ -54,13 +53,13 @@ export const isSameAccount = (state: CatalogState, sent: SentMessage): boolean =
  * begin.
  */
 export async function limitReplacing(
-  { state, runtime }: CatalogService,
+  { state }: CatalogService,
   actor: Actor,
   port: PartitionPort,
   messages: readonly PublishMessage[],
 ): Promise<readonly PublishMessage[]> {
   const user = state.user(actor.user);
-  if (user === undefined || runtime.featureLevel.current < accountAgeFeatureLevel) {
+  if (user === undefined) {
     return messages;
   }
   const starts = new Map<number, number>();

@@ -151,26 +151,20 @@ export interface ReceiveRequest {
   readonly waitMs: number;
   readonly leaseMs: number | undefined;
   readonly consumer: string;
-  /** `host:pid` of the worker. It is ignored below feature level 7. */
+  /** `host:pid` of the worker. */
   readonly process?: string | undefined;
   /** The routes of a `$share` group that this member may not read, one on each line. */
   readonly hiddenRoutes?: string | undefined;
-  /**
-   * Puts the messages that have failed before behind the untried ones, or leaves them out. Ignored
-   * below level 8.
-   */
+  /** Puts the messages that have failed before behind the untried ones, or leaves them out. */
   readonly retries?: 'last' | 'never' | undefined;
-  /** Leaves out the postponed messages. A leader before 0.7.0 ignores it. */
+  /** Leaves out the postponed messages. */
   readonly readyOnly?: boolean | undefined;
   /**
    * The consumer can settle through a later connection, so a single node keeps its leases across a
    * clean restart.
    */
   readonly outlivesNode?: boolean | undefined;
-  /**
-   * The `maxAttempts` of the queue or subscription does not apply to these deliveries. Needs
-   * feature level 6.
-   */
+  /** The `maxAttempts` of the queue or subscription does not apply to these deliveries. */
   readonly ignoresMaxAttempts?: boolean | undefined;
 }
 

@@ -1,4 +1,3 @@
-import { latestFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { Entry } from '../../../proto/log/protobuf-types.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { type Actor, may } from '../../core/catalog/access/authorize.ts';
@@ -22,10 +21,6 @@ export async function readLatest(
   signal?: AbortSignal,
 ): Promise<FeedMessage[]> {
   catalog.mustServe();
-  const { membership, featureLevel } = catalog.runtime;
-  if (!membership.isAlone) {
-    await featureLevel.ensure(latestFeatureLevel);
-  }
   const ask = (port: PartitionPort, of?: number) =>
     latestIn(catalog, actor, port, { ...query, of }, signal);
   const kind = (['queue', 'subscription', 'topic'] as const).find(

@@ -94,7 +94,7 @@ export async function browseMessages(
   const { state, search, withErrors } = query;
   checkFields(BrowseQuery, { state });
   if (state === 'blocking' && !('ordered' in target.record.options)) {
-    // Nothing can be blocked, and a leader of an older release would not know this query.
+    // Nothing can be blocked.
     await target.mustExist();
     return { items: [], looked: undefined, cursor: undefined };
   }

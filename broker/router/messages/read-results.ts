@@ -1,5 +1,4 @@
 import { EndsRequest } from '../../../proto/http/wait-for-result-schemas.ts';
-import { resultsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { hashText } from '../../../proto/log/partition-hash.ts';
 import { type Actor, may } from '../../core/catalog/access/authorize.ts';
 import { formatMessageId, parseMessageId } from '../../core/routing/message-id.ts';
@@ -51,7 +50,6 @@ export async function readEnds(
   if (port === undefined) {
     return { ends: [], refused: ids.map((id) => ({ id, error: notFound })) };
   }
-  await catalog.runtime.featureLevel.ensure(resultsFeatureLevel);
   const asked = {
     type: 'ends',
     offsets: positions.map(({ offset }) => offset),

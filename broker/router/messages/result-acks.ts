@@ -1,6 +1,5 @@
 import { type AckWithResult, SettleRequest } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
-import { resultsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { isJsonContent } from '../../../proto/shared/text/json/json-scan.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { MessageResult } from '../../core/partition/input-and-effect-types.ts';
@@ -14,11 +13,11 @@ type ResultAck = readonly [
 ];
 
 /** Checks that these results are valid and may be stored now. Returns the acks that store them. */
-export async function resultAcks(
+export function resultAcks(
   { runtime }: CatalogService,
   kind: 'queue' | 'subscription',
   ackWithResult: readonly AckWithResult[],
-): Promise<ResultAck[]> {
+): ResultAck[] {
   checkFields(SettleRequest, { ackWithResult });
   if (kind !== 'queue') {
     throw invalidField('ackWithResult', 'is for queues only');
@@ -33,7 +32,6 @@ export async function resultAcks(
     return [ack.lease, { kind: 'ack', result }];
   });
   requireJournalCapacity(runtime);
-  await runtime.featureLevel.ensure(resultsFeatureLevel);
   return acks;
 }
 

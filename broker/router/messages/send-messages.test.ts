@@ -9,7 +9,7 @@ import type { CatalogService } from '../catalog-service.ts';
 import { NodeRouter } from '../node-router.ts';
 import { override } from '../test/override.ts';
 import type { MessageToSend, SendResult } from './message-types.ts';
-import { sendMessages } from './send-messages.ts';
+import { producerOf, sendMessages } from './send-messages.ts';
 
 const recordOf = (name: string, id: number) => ({
   id,
@@ -119,23 +119,25 @@ test('the key a/t of a queue is not the key a of the topic t, and a retry across
       dueAt: 0,
       sequence: undefined,
     };
-    const send = async (
-      idempotencyKey: string,
-      to: Pick<MessageToSend, 'queue' | 'topic'>,
-      through = router,
-    ) => {
-      const result = (await through.send(ann, [{ ...blank, ...to }], { idempotencyKey }))[0]!;
+    const send = async (idempotencyKey: string, to: Pick<MessageToSend, 'queue' | 'topic'>) => {
+      const result = (await router.send(ann, [{ ...blank, ...to }], { idempotencyKey }))[0]!;
       return 'error' in result ? result.error.code : result.duplicate;
     };
     for (const isRetry of [false, true]) {
       assert.is(await send('a', { queue: '', topic: { name: 't', path: '' } }), isRetry);
       assert.is(await send('a/t', { queue: 't' }), isRetry);
     }
-    const old = new NodeRouter(override(runtime, { featureLevel: { current: 2 } }), 'memory');
-    assert.equal(
-      [await send('b/c', { queue: 't' }, old), await send('b/c', { queue: 't' })],
-      [false, true],
-    );
+
+    // Below feature level 3, the slash of a key was stored as it is.
+    const producer = producerOf(ann, [{ ...blank, queue: 't' }], { idempotencyKey: 'b/c' })!;
+    await runtime.runner(partition)!.request({
+      type: 'publish',
+      messages: [
+        { message: { stream: runtime.catalog.log.state.queues.get('t')!.id }, sequence: 0 },
+      ],
+      producer: { ...producer, id: 'ann/b/c' },
+    });
+    assert.is(await send('b/c', { queue: 't' }), true);
   }));
 
 test.run();

@@ -1,6 +1,5 @@
 import { crc32 } from 'node:zlib';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
-import { resultsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { toMessageUuid } from '../../../proto/log/message-uuid.ts';
 import { hashText, partitionOfTopicMessage } from '../../../proto/log/partition-hash.ts';
 import type { IMessage, IRetry } from '../../../proto/log/protobuf-types.ts';
@@ -66,7 +65,7 @@ export async function sendMessages(
   catalog.runtime.memory.mustHaveRoom(actor.user, 'send');
 
   const results = new Array<SendResult>(messages.length);
-  const producer = producerOf(catalog, actor, messages, identity);
+  const producer = producerOf(actor, messages, identity);
   const send: Send = { catalog, actor, messages, identity, producer, results };
 
   const routes = messages.map((message) => routeOf(catalog, actor, message));
@@ -119,9 +118,9 @@ function publishAll(
   send: Send,
   routes: readonly (MessageDestination | undefined)[],
 ): Promise<boolean> {
-  const { catalog, actor } = send;
+  const { actor } = send;
   const batches = splitByPartition(send, routes);
-  if (actor.token && catalog.runtime.featureLevel.current >= resultsFeatureLevel) {
+  if (actor.token) {
     recordToken(batches, actor.token);
   }
 
@@ -443,7 +442,6 @@ export function toEntry(
  * one-shot producer of its user, whose messages are numbered by their position in the batch.
  */
 export function producerOf(
-  { runtime }: CatalogService,
   { user }: Actor,
   messages: readonly MessageToSend[],
   { producerId, idempotencyKey }: SendIdentity,
@@ -455,11 +453,7 @@ export function producerOf(
     return undefined;
   }
 
-  // Below feature level 3, a retry may pass through a node that does not escape.
-  const key =
-    runtime.featureLevel.current < 3
-      ? idempotencyKey
-      : idempotencyKey.replaceAll('/', escapedSlash);
+  const key = idempotencyKey.replaceAll('/', escapedSlash);
   return { id: `${user}/${key}`, oneShot: true, fingerprint: fingerprintOf(messages) };
 }
 

@@ -1,5 +1,4 @@
 import { limits } from '../../../proto/limits.ts';
-import { mqttFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { hashText } from '../../../proto/log/partition-hash.ts';
 import {
   addressOfName,
@@ -108,14 +107,6 @@ export class MqttTopicService {
     this.#catalog = catalog;
     this.#automatic = automatic;
     this.#queues = catalog.ports.all.map((port) => new MqttPublishBatcher(catalog, port));
-  }
-
-  /**
-   * Whether the cluster's feature level allows MQTT. The other MQTT calls must not be used until it
-   * does.
-   */
-  get isEnabled(): boolean {
-    return this.#catalog.runtime.featureLevel.current >= mqttFeatureLevel;
   }
 
   /** Whether a missing topic is created at its first use. */

@@ -145,7 +145,7 @@ export class UserQuotas {
       // A leader of 0.9.0 responds in another form without `inParts`.
       const sums = await survey.ask(port, { type: 'storedBytes', inParts: true });
       if (sums !== undefined) {
-        this.#sums.set(port, sums as readonly StoredPart[]);
+        this.#sums.set(port, sums);
       }
     };
     await Promise.all(catalog.ports.all.map(ask));

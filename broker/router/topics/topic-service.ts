@@ -109,7 +109,7 @@ export class TopicService implements api.TopicCalls {
     signal?: AbortSignal,
   ): Promise<SearchedPage<api.TopicMessage>> {
     return this.#catalog.use(actor, 'see', 'topic', name, async (target) => {
-      await checkSearch(this.#catalog, query.search);
+      checkSearch(query.search);
       const filter = query.filter && withTopicName(name, query.filter);
       return readPermittedPart(actor, target, { ...query, filter }, signal);
     });

@@ -11,27 +11,21 @@ const blank = {
   dueAt: 0,
 };
 
-for (const maxFeatureLevel of [4, 5]) {
-  const packs = maxFeatureLevel === 5;
-  test(`at feature level ${maxFeatureLevel}, a partition ${packs ? 'packs' : 'does not pack'} its dedup ids`, () =>
-    withRuntime(
-      async ({ router, runtime }) => {
-        await router.createQueue(ann, 'q', {});
-        for (const from of [0, 500, 1_000]) {
-          const ids = Array.from({ length: 500 }, (_, n) => String(from + n));
-          const messages = ids.map((dedupId) => ({
-            ...blank,
-            queue: 'q',
-            sequence: undefined,
-            dedupId,
-          }));
-          await router.send(ann, messages, {});
-        }
-        const sizes = runtime.queueRunners.flatMap(({ log }) => log.state.packedIds?.size ?? []);
-        assert.equal(sizes, packs ? [1_500] : []);
-      },
-      { maxFeatureLevel },
-    ));
-}
+test('a partition with many dedup ids packs them', () =>
+  withRuntime(async ({ router, runtime }) => {
+    await router.createQueue(ann, 'q', {});
+    for (const from of [0, 500, 1_000]) {
+      const ids = Array.from({ length: 500 }, (_, n) => String(from + n));
+      const messages = ids.map((dedupId) => ({
+        ...blank,
+        queue: 'q',
+        sequence: undefined,
+        dedupId,
+      }));
+      await router.send(ann, messages, {});
+    }
+    const sizes = runtime.queueRunners.flatMap(({ log }) => log.state.packedIds?.size ?? []);
+    assert.equal(sizes, [1_500]);
+  }));
 
 test.run();

@@ -1,13 +1,5 @@
 import { createHmac, randomInt } from 'node:crypto';
 import { isLowOnSpace, limits } from '../../../proto/limits.ts';
-import {
-  exceptionPartsFeatureLevel,
-  packedDedupFeatureLevel,
-  payloadBytesMaxAt,
-  senderRuleFeatureLevel,
-  termNonceFeatureLevel,
-  timeOrderFeatureLevel,
-} from '../../../proto/log/feature-level.ts';
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
 import type { ReplicaCatchUp } from '../../../proto/shared/replica-catch-up.ts';
 import type { PartitionState } from '../../../storage-adapters/storage-adapter.ts';
@@ -37,6 +29,9 @@ import { FollowerReadThrottle } from './follower-read-throttle.ts';
 import { type CatalogRunner, PartitionRunner, type QueueRunner } from './partition-runner.ts';
 import type { RunnerDependencies } from './partition-runner-interfaces.ts';
 import { sendSnapshot } from './send-snapshot.ts';
+
+/** Draws a term nonce of 48 bits. Every number in this range takes seven bytes. */
+const drawTermNonce = () => randomInt(2 ** 42, 2 ** 48);
 
 interface HostOptions
   extends Omit<
@@ -271,9 +266,9 @@ export class HostedPartitions {
 
   #newDataRunner(partition: number): QueueRunner {
     const dedupRule = (ids: number) => {
-      const { featureLevel, cluster } = this.catalog.log.state;
+      const { cluster } = this.catalog.log.state;
       const { from, max } = limits.packedDedupIds;
-      if (ids < from || featureLevel < packedDedupFeatureLevel || cluster === undefined) {
+      if (ids < from || cluster === undefined) {
         return undefined;
       }
       return {
@@ -283,31 +278,18 @@ export class HostedPartitions {
     };
 
     const senderRule = () => {
-      const { featureLevel, cluster } = this.catalog.log.state;
-      if (featureLevel < senderRuleFeatureLevel || cluster === undefined) {
-        return undefined;
-      }
-      return senderRuleFor(cluster.partitions);
+      const { cluster } = this.catalog.log.state;
+      return cluster && senderRuleFor(cluster.partitions);
     };
 
     const factory = {
-      newLog: (stored: StoredLog) => {
-        const storesTimeOrder = () => this.catalog.log.state.featureLevel >= timeOrderFeatureLevel;
-        const state = Object.assign(new ChartedPartitionState(), { storesTimeOrder });
-        state.stateTableBlocks.isAllowed = () =>
-          this.catalog.log.state.featureLevel >= exceptionPartsFeatureLevel;
-        return this.#newLog<DataPartitionState>(state, stored);
-      },
+      newLog: (stored: StoredLog) =>
+        this.#newLog<DataPartitionState>(new ChartedPartitionState(), stored),
       newMachine: (log: PartitionLog<DataPartitionState>) => {
-        const drawTermNonce = () => this.#drawTermNonce(log.state);
-        const featureLevel = () => this.catalog.log.state.featureLevel;
-        const payloadBytesMax = () => payloadBytesMaxAt(featureLevel());
         const machine = new PartitionLeader(log, {
           dedupRule,
           senderRule,
           drawTermNonce,
-          payloadBytesMax,
-          featureLevel,
           watchers: this.#tools.notices,
         });
         this.totals.push(machine.totals);
@@ -316,20 +298,6 @@ export class HostedPartitions {
       firstInputs: (): readonly PartitionInput[] => this.#tools.feeds.watched(),
     };
     return new PartitionRunner(partition, factory, this.#tools);
-  }
-
-  /**
-   * Draws a term nonce of 48 bits. A partition that has term nonces keeps them, even if this node's
-   * catalog is behind.
-   */
-  #drawTermNonce({ senders }: DataPartitionState): number {
-    if (
-      this.catalog.log.state.featureLevel < termNonceFeatureLevel &&
-      senders.termNonces.newest === 0
-    ) {
-      return 0;
-    }
-    return randomInt(2 ** 42, 2 ** 48); // All of these take seven bytes.
   }
 
   #newLog<F extends StateMachine>(state: F, stored: StoredLog): PartitionLog<F> {

@@ -1,6 +1,5 @@
 import { getHeapStatistics } from 'node:v8';
 import { limits } from '../../../proto/limits.ts';
-import { leasesFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { PlannedLeaderChange } from '../../core/partition/input-and-effect-types.ts';
 import { type After, withinTime } from '../time/clock.ts';
 import { unwrapCountReply } from '../unwrap-count-reply.ts';
@@ -21,7 +20,6 @@ const loggedLeaseBytes = 3_000;
 export interface LeadingNode {
   readonly after: After;
   readonly hasFailed: boolean;
-  readonly featureLevel: { readonly current: number };
   /** Calls back once, when any partition changes. */
   onChange(callback: () => void): unknown;
 }
@@ -48,7 +46,7 @@ export async function handOverLeases(
     await withinTime<void>(node.after, handOverMs, (done) => runner.readRecord(done));
   }
   await waitWhile(node, () => runner.leading !== undefined && !runner.isServing, handOverMs);
-  const stop = !change && node.featureLevel.current >= leasesFeatureLevel ? 'member' : undefined;
+  const stop = change ? undefined : 'member';
   return unwrapCountReply(await runner.request({ type: 'handOver', stop, max, change }));
 }
 
@@ -81,10 +79,7 @@ export function cancelHandOversOf(
  * Starts writing a single node's leases and rates to its logs, for its next start. A full disk only
  * loses them.
  */
-export function saveLeases(node: LeadingNode, { data }: HostedPartitions): void {
-  if (node.featureLevel.current < leasesFeatureLevel) {
-    return;
-  }
+export function saveLeases(_node: LeadingNode, { data }: HostedPartitions): void {
   const used = data.filter(({ delivered, machine }) => delivered > 0 || machine?.leased);
   const max = leasesMaxOf(used);
   for (const runner of used) {

@@ -58,10 +58,7 @@ export type RankPosition = 'first' | 'last' | { readonly value: number; readonly
 export interface Ranking {
   readonly by: QueueMeasure;
   readonly order: 'asc' | 'desc' | 'reverseNames';
-  /**
-   * The sort order and search text for a list of queues. It overrides the plain sort field. Older
-   * releases ignore it.
-   */
+  /** The sort order and search text for a list of queues. It overrides the plain sort field. */
   readonly overview?: { readonly sort: GroupSort; readonly search: string };
   /** The caller. Queues that they may not see are left out. */
   readonly shownTo: Actor;
@@ -102,7 +99,7 @@ export interface TrafficPart {
 
 /**
  * A read-only query to one partition. Queries and results are plain data, because they travel
- * between nodes. An older release ignores the fields that it does not know.
+ * between nodes. During an upgrade, a node ignores the fields that it does not know.
  */
 export type PartitionQuery =
   | AddressQuery
@@ -115,7 +112,7 @@ export type PartitionQuery =
       readonly skipIdle?: true;
       /** Set only by `troubledGroupsQuery`, in piggybacked-queries.ts. */
       readonly errors?: true;
-      /** Whether a query for `errors` also returns healthy groups. Release 0.7.0 ignores it. */
+      /** Whether a query for `errors` also returns healthy groups. */
       readonly withCalm?: true;
       readonly span?: TrafficSpan | undefined;
     }
@@ -147,15 +144,13 @@ export type PartitionQuery =
       /** Set only by `chartCopyQuery`. */
       readonly copy?: true;
     }
-  | { readonly type: 'storedBytes'; readonly inParts?: true }
+  /** A leader of 0.9.0 needs `inParts`. */
+  | { readonly type: 'storedBytes'; readonly inParts: true }
   | { readonly type: 'inboxes'; readonly reads: readonly InboxRead[] }
   | { readonly type: 'inboxCounts'; readonly ids: readonly number[] }
   | { readonly type: 'schedules'; readonly ids: readonly number[] }
   | { readonly type: 'consumers'; readonly group: number }
-  /**
-   * Gets the totals of a group's workers, and this `share` of their recent attempts. Needs feature
-   * level 7.
-   */
+  /** Gets the totals of a group's workers, and this `share` of their recent attempts. */
   | { readonly type: 'workers'; readonly group: number; readonly share?: number }
   /** Gets the publish time of the oldest unsettled message of each group. */
   | { readonly type: 'oldest'; readonly ids: readonly number[] }
@@ -170,10 +165,7 @@ export type PartitionQuery =
       /** A search expression that the listed messages must match. */
       readonly search?: string | undefined;
     }
-  /**
-   * Lists a page of the messages in one state that match a search, without their content. Needs
-   * feature level 8.
-   */
+  /** Lists a page of the messages in one state that match a search, without their content. */
   | {
       readonly type: 'matches';
       readonly group: number;
@@ -182,10 +174,7 @@ export type PartitionQuery =
       readonly from: number;
       readonly until: PageLimits;
     }
-  /**
-   * Finds those of the ascending `offsets` that are in a state and match a search. Needs feature
-   * level 8.
-   */
+  /** Finds those of the ascending `offsets` that are in a state and match a search. */
   | {
       readonly type: 'matchesAmong';
       readonly group: number;
@@ -193,10 +182,7 @@ export type PartitionQuery =
       readonly search: string;
       readonly offsets: readonly number[];
     }
-  /**
-   * Gets a group's rule of postponement with its search, and how far it has come. Needs feature
-   * level 8.
-   */
+  /** Gets a group's rule of postponement with its search, and how far it has come. */
   | { readonly type: 'postponement'; readonly group: number }
   /** Lists a page of the finished messages of a group, from below the offset `from` backwards. */
   | (Pick<TopicSelection, 'search'> & {
@@ -206,30 +192,27 @@ export type PartitionQuery =
       readonly until: PageLimits;
     })
   | { readonly type: 'historyStart' }
-  /** Finds the groups that seem to be late or to fail. Needs feature level 9. */
+  /** Finds the groups that seem to be late or to fail. */
   | { readonly type: 'suspects'; readonly onlySubscriptions: boolean }
-  /** Gets the stored incidents of a group, or of all groups. Needs feature level 9. */
+  /** Gets the stored incidents of a group, or of all groups. */
   | { readonly type: 'incidents'; readonly group?: number }
-  /** Counts the messages of a group that these options would delete. Needs feature level 9. */
+  /** Counts the messages of a group that these options would delete. */
   | { readonly type: 'groupLoss'; readonly group: number; readonly options: RetentionOptions }
-  /** Counts the messages of a topic that this retention would delete. Needs feature level 9. */
+  /** Counts the messages of a topic that this retention would delete. */
   | { readonly type: 'topicLoss'; readonly topic: number; readonly retention: HistoryLimits }
   /**
    * Samples a group's failed messages and their neighbours, or else its messages of a `period`.
-   * `share` is this partition's part of the sample, from 0 to 1. Needs feature level 7.
+   * `share` is this partition's part of the sample, from 0 to 1.
    */
   | {
       readonly type: 'failureSample';
       readonly group: number;
       readonly share: number;
       readonly period?: { readonly from: number; readonly to: number };
-      /** Adds the traits that only a search of feature level 8 knows. */
+      /** A leader of 0.9.0 needs it to add the traits that only exact search terms find. */
       readonly withExactTerms?: boolean;
     }
-  /**
-   * Samples a group's waiting and running messages, and earlier ones. `share` is as above. Needs
-   * feature level 8.
-   */
+  /** Samples a group's waiting and running messages, and earlier ones. `share` is as above. */
   | {
       readonly type: 'waitSample';
       readonly group: number;
@@ -250,26 +233,17 @@ export type PartitionQuery =
       readonly offsets: readonly number[];
       readonly waitMs: number;
       readonly waiter?: string | undefined;
-      /** Asks for `movedTo`. A leader before 0.8.0 ignores it. */
+      /** Asks for `movedTo`. */
       readonly withMoves?: true;
     }
-  /**
-   * Reads the unfinished messages of a queue among some offsets, up to a limit of bytes. Needs
-   * feature level 11.
-   */
+  /** Reads the unfinished messages of a queue among some offsets, up to a limit of bytes. */
   | { readonly type: 'unfinished'; readonly group: number; readonly offsets: readonly number[] }
   /** Gets the offset range and size that are needed to delete one message from a group. */
   | { readonly type: 'locate'; readonly group: number; readonly offset: number }
-  /**
-   * Gets the offset after the last unique job that was published before a time, or 0. Needs feature
-   * level 7.
-   */
+  /** Gets the offset after the last unique job that was published before a time, or 0. */
   | { readonly type: 'endOfOlderJobs'; readonly group: number; readonly before: number }
   | PrefixedJobsQuery
-  /**
-   * Finds the newest message of a queue with a dedup id. `below` and `at` continue a search. Needs
-   * feature level 7.
-   */
+  /** Finds the newest message of a queue with a dedup id. `below` and `at` continue a search. */
   | {
       readonly type: 'job';
       readonly group: number;
@@ -356,11 +330,11 @@ export interface GroupPart {
   /** The version of the group's settings that the partition uses, as an offset in the catalog. */
   readonly catalogOffset: number;
   readonly counts: GroupCounts;
-  /** The number of scheduled messages that wait for a retry. Older releases omit it. */
-  readonly retrying?: number;
+  /** The number of scheduled messages that wait for a retry. */
+  readonly retrying: number;
   /** The number of scheduled messages that were postponed. Absent if there is none. */
   readonly postponed?: number;
-  /** The part of `postponed` that lacks only a worker. Releases before 0.7.0 omit it. */
+  /** The part of `postponed` that lacks only a worker. */
   readonly runnable?: number | undefined;
   /** The part of `postponed` that waits under earlier rules. Absent if there is none. */
   readonly postponedEarlier?: number;
@@ -369,7 +343,7 @@ export interface GroupPart {
   readonly bytes: number;
   readonly inPerSecond: number;
   readonly outPerSecond: number;
-  /** Only for a queue. Releases before 0.9.0 omit it. */
+  /** Only for a queue. */
   readonly duplicates?: DuplicatesPart | undefined;
   /**
    * The distinct consumers that wait or have leases, as `user/consumer`. Empty if they have been
@@ -380,10 +354,7 @@ export interface GroupPart {
   readonly seeking: boolean;
   /** The histogram of the times from send to ack. */
   readonly ackTimes?: readonly number[];
-  /**
-   * The publish time of the oldest unsettled message. It comes with `symptoms`, and older releases
-   * omit it.
-   */
+  /** The publish time of the oldest unsettled message. It comes with `symptoms`. */
   readonly oldestAt?: number | undefined;
   /** The mean run time of the latest jobs. */
   readonly meanRunMs?: number;
@@ -408,15 +379,15 @@ export interface FoundMessage {
   readonly offset: number;
   readonly size: number;
   readonly publishedAt: number;
-  /** Whether a time to live applies to the message. Releases before 0.7.0 omit it. */
-  readonly mayExpire?: boolean;
+  /** Whether a time to live applies to the message. */
+  readonly mayExpire: boolean;
 }
 
 /** The postponed messages of a group in one partition, and its rule. */
 export interface PostponementPart {
   readonly postponed: number;
-  /** The part of `postponed` that waits under earlier rules. Releases before 0.7.0 omit it. */
-  readonly postponedEarlier?: number;
+  /** The part of `postponed` that waits under earlier rules. */
+  readonly postponedEarlier: number;
   readonly ready: number;
   readonly rule?: EncodedRule & { readonly hasCaughtUp: boolean; readonly left: UnpostponedCounts };
 }
@@ -425,7 +396,7 @@ export interface OldestMessage {
   /** The id of the message's group. */
   readonly id: number;
   readonly publishedAt: number;
-  /** When the oldest ready message became ready. Absent if none is, and before release 0.5.0. */
+  /** When the oldest ready message became ready. Absent if none is. */
   readonly readySince?: number;
 }
 
@@ -439,7 +410,6 @@ export interface TopicPart {
   readonly retained?: number;
   readonly bytes: number;
   readonly inPerSecond: number;
-  /** Releases before 0.9.0 omit it. */
   readonly duplicates?: DuplicatesPart | undefined;
   readonly symptoms?: Symptoms;
   readonly traffic?: TrafficPart;
@@ -464,10 +434,7 @@ export interface RankedPart {
   /** The number of all queues that sort before the page cursor. */
   readonly preceding: number;
   readonly total: number;
-  /**
-   * Whether the node applied the requested sort order and search text to its queues. Older releases
-   * ignore them.
-   */
+  /** Set if the query has an `overview`. A node of 0.9.0 needs it in the response. */
   readonly isOverview?: true;
 }
 
@@ -584,12 +551,9 @@ export interface MessageOrigin {
   readonly queue: number;
   readonly sender: string;
   readonly tokenHash: number;
-  /** The publish time. Absent if the message was pruned, and from releases before 0.4.0. */
+  /** The publish time. Absent if the message was pruned. */
   readonly sentAt?: number;
-  /**
-   * Distinguishes the message from another with its id. Absent if the message was pruned, and from
-   * release 0.2.0.
-   */
+  /** Distinguishes the message from another with its id. Absent if the message was pruned. */
   readonly digest?: string;
 }
 
@@ -656,11 +620,8 @@ export interface QueryResults extends AddressQueryResults {
     readonly history?: ChartPart | undefined;
     readonly copy?: Uint8Array | undefined;
   };
-  /**
-   * The bytes that count for quotas, by owner or by the id of an automatic topic. Older leaders
-   * ignore `inParts`.
-   */
-  readonly storedBytes: ReadonlyMap<string | number, number> | readonly StoredPart[];
+  /** The bytes that count for quotas, by owner or by the id of an automatic topic. */
+  readonly storedBytes: readonly StoredPart[];
   readonly consumers: readonly ConsumerPart[];
   readonly workers: WorkerReport;
   readonly oldest: readonly OldestMessage[];
@@ -708,7 +669,7 @@ export interface QueryResults extends AddressQueryResults {
     /** The offset at which to continue. It equals `end` once all committed messages are read. */
     readonly next: number;
     readonly end: number;
-    readonly leaderEpoch?: number;
+    readonly leaderEpoch: number;
     /**
      * The topics whose retention dropped messages before they were read, and an upper bound of
      * their number.

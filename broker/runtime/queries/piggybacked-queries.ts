@@ -1,6 +1,5 @@
-// Three queries that travel inside another query. An older leader fails on a type of query that
-// it does not know, but ignores an unknown field. So it runs these as plain `totals` or
-// `groups`, and the caller does without the rest.
+// Three queries that travel inside `totals` or `groups`. Nodes of 0.9.0 send and expect them in
+// this form.
 import type { QueryOf } from './partition-query-types.ts';
 
 type Totals = QueryOf<'totals'>;

@@ -1,4 +1,4 @@
-/** Lists a page of the jobs with a prefix at offsets [from, below). Needs feature level 10. */
+/** Lists a page of the jobs with a prefix at offsets [from, below). */
 export interface PrefixedJobsQuery {
   readonly type: 'prefixedJobs';
   readonly group: number;
@@ -14,8 +14,8 @@ export interface PrefixedJobsQuery {
 export interface PrefixedJob {
   readonly dedupId: string;
   readonly isLeased: boolean;
-  /** The hash of the service token that sent the job, or 0. A leader before 0.8.0 omits it. */
-  readonly tokenHash?: number;
+  /** The hash of the service token that sent the job, or 0. */
+  readonly tokenHash: number;
 }
 
 export interface PrefixedJobs {

@@ -122,16 +122,7 @@ test('early trims are counted, reported once, and named by result_gone', () =>
     );
   }));
 
-test('the limits of the history need feature level 7 and a value in their range', async () => {
-  await withRuntime(
-    async ({ router }) => {
-      for (const patch of [{ historyMs: hour }, { closed: true, historyBytes: 2 ** 30 }]) {
-        assert.is(await refusalOf(router.updateSettings(root, patch)), 'upgrade_needed');
-      }
-      assert.is((await router.updateSettings(root, { closed: true })).historyMs, hour);
-    },
-    { maxFeatureLevel: 6 },
-  );
+test('the limits of the history need a value in their range', async () => {
   await withRuntime(async ({ router }) => {
     for (const patch of [{ historyMs: 0 }, { historyMs: 1_000 * hour }, { historyBytes: 1_000 }]) {
       assert.is(await refusalOf(router.updateSettings(root, patch)), 'invalid_request');

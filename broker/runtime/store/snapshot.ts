@@ -25,7 +25,7 @@ export type SnapshotChunk =
   | { readonly type: 'rows'; readonly rows: readonly LogRow[] }
   | { readonly type: 'manifest'; readonly manifest: SnapshotManifest };
 
-/** A chunk that only shows that the sender is alive. Receivers of all releases store nothing. */
+/** A chunk that only shows that the sender is alive. The receiver stores nothing. */
 export const emptyChunk: SnapshotChunk = { type: 'blocks', blocks: [] };
 
 const chunkLimit = { rows: 1_000, bytes: 512 * 1024 };

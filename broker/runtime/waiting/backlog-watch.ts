@@ -12,7 +12,6 @@
 // partition that no call covers is always asked. A receive that has no time for a notice asks each
 // leading node once.
 
-import { noticesFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { WorkerIdentity } from '../../../proto/shared/diagnosis/worker-name.ts';
 import type { LeaderCache } from '../membership/leader-cache.ts';
 import type { PeerCalls } from '../membership/peer-call-client.ts';
@@ -32,7 +31,6 @@ interface WatchingNode {
   readonly steadyNow: number;
   readonly after: After;
   readonly cluster: { readonly partitions: number };
-  readonly featureLevel: { readonly current: number };
   readonly membership: { readonly leaders: LeaderCache; readonly calls: PeerCalls };
   runner(partition: number): { readonly isServing: boolean } | undefined;
 }
@@ -81,7 +79,7 @@ export class BacklogWatch {
     const responses = new Map<string, Promise<unknown>>();
 
     return async (partition) => {
-      const leader = this.#notifierOf(partition);
+      const leader = this.#leaderOf(partition);
       if (leader === undefined || leader === name) {
         return false;
       }
@@ -148,15 +146,10 @@ export class BacklogWatch {
     }
   }
 
-  /** The leader of a partition, if it is known and can send notices. */
-  #notifierOf(partition: number): string | undefined {
-    const { name, featureLevel, membership } = this.#node;
-    if (this.#node.runner(partition)?.isServing) {
-      return name;
-    }
-    return featureLevel.current >= noticesFeatureLevel
-      ? membership.leaders.of(partition)
-      : undefined;
+  /** The leader of a partition, if it is known. */
+  #leaderOf(partition: number): string | undefined {
+    const { name, membership } = this.#node;
+    return this.#node.runner(partition)?.isServing ? name : membership.leaders.of(partition);
   }
 
   /** Keeps a link to each leading node, and polls the partitions that no link covers. */
@@ -165,7 +158,7 @@ export class BacklogWatch {
     const leaders = new Set<string | undefined>();
     const polled = new Set<number>();
     for (let partition = 1; partition <= this.#node.cluster.partitions; partition++) {
-      const leader = isWatching ? this.#notifierOf(partition) : undefined;
+      const leader = isWatching ? this.#leaderOf(partition) : undefined;
       leaders.add(leader);
       if (leader === undefined || !this.#linkTo(leader).covers(partition)) {
         polled.add(partition);

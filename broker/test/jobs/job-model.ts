@@ -25,10 +25,6 @@ export interface JobOptions {
 export interface Rule {
   readonly key: string;
   readonly until: number;
-  /** Whether the rule was set below feature level 9. */
-  readonly givesSlots: boolean;
-  /** Whether the rule was set at feature level 9, and so takes over every postponed job. */
-  readonly takesAll: boolean;
   readonly hasRate: boolean;
   readonly whenIdle: boolean;
   readonly maxLeased: number | undefined;
@@ -47,11 +43,6 @@ export interface Job extends JobOptions {
   ttlFrom: number;
   /** The end of the job's own time to live. */
   expiresAt: number;
-  /**
-   * Whether `expiresAt` was stored below feature level 8, so that the queue's time to live no
-   * longer matters.
-   */
-  isExpiryFinal: boolean;
   diedAt: number;
   /** The end of its latest failed attempt. */
   failedAt?: number;
@@ -73,7 +64,6 @@ export const isLive = (job: Job): boolean => isWaiting(job) || job.state === 'le
 export class JobModel {
   readonly random: Random;
   readonly leader: OneQueueLeader;
-  level: number;
   options: Partial<GroupOptions>;
   isPaused = false;
   postponeRule: Rule | undefined;
@@ -83,10 +73,8 @@ export class JobModel {
   jobs: Job[] = [];
   /** For each dedup id of a queue with a window: the stored message, and the end of its window. */
   readonly windows = new Map<string, { readonly offset: number; readonly until: number }>();
-  /**
-   * The acked job of each kept dedup id. It has no owner if it was acked below feature level 11.
-   */
-  readonly keptIds = new Map<string, { readonly offset: number; readonly owner?: string }>();
+  /** The acked job of each kept dedup id. */
+  readonly keptIds = new Map<string, { readonly offset: number; readonly owner: string }>();
   /** The jobs that were deleted while they were leased. */
   readonly #cancelled: Job[] = [];
   readonly deliveredAt: number[] = [];
@@ -96,17 +84,11 @@ export class JobModel {
   #logged: LoggedOptions;
 
   /** Throws a `BrokerError` if the options contradict each other. */
-  constructor(random: Random, options: Partial<GroupOptions>, level: number) {
+  constructor(random: Random, options: Partial<GroupOptions>) {
     this.random = random;
-    this.level = level;
     this.#logged = toGroupOptions('queue', options);
     this.options = options;
-    this.leader = new OneQueueLeader({
-      ...this.#logged,
-      deadMax: 1_000,
-      sliceMax: 3,
-      featureLevel: () => this.level,
-    });
+    this.leader = new OneQueueLeader({ ...this.#logged, deadMax: 1_000, sliceMax: 3 });
   }
 
   get now(): number {
@@ -152,8 +134,8 @@ export class JobModel {
     return job.holdsId && this.holders(job.dedupId)[0] !== job;
   }
 
-  deadlineOf({ expiresAt, ttlFrom, isExpiryFinal }: Job): number {
-    return isExpiryFinal ? expiresAt : Math.min(expiresAt, ttlFrom + (this.options.ttlMs || never));
+  deadlineOf({ expiresAt, ttlFrom }: Job): number {
+    return Math.min(expiresAt, ttlFrom + (this.options.ttlMs || never));
   }
 
   /** Whether the queue would be over a limit with `count` more messages of `bytes` in total. */
@@ -186,7 +168,7 @@ export class JobModel {
 
     if (job.holdsId && state === 'acked' && this.options.keepAckedIds && !this.hasSuccessor(job)) {
       const { offset, owner } = job;
-      this.keptIds.set(job.dedupId, this.level >= 11 ? { offset, owner } : { offset });
+      this.keptIds.set(job.dedupId, { offset, owner });
     } else if (job.holdsId) {
       this.keptIds.delete(job.dedupId);
     }
@@ -274,7 +256,7 @@ export class JobModel {
     // The leader looks for expired messages from the oldest on, up to the first one that has time
     // left.
     const isShielded = this.jobs.some(
-      (older) => older.offset < job.offset && (older.ttlFrom > job.ttlFrom || older.isExpiryFinal),
+      (older) => older.offset < job.offset && older.ttlFrom > job.ttlFrom,
     );
     // A job does not expire while it is leased.
     const expiresAt = Math.max(this.deadlineOf(job), job.failedAt ?? 0);
@@ -374,7 +356,7 @@ function isCovered({ postponeRule: rule, now }: JobModel, job: Job): boolean {
 }
 
 export const hasConditions = (rule: Rule | undefined): boolean =>
-  rule?.givesSlots === false && Boolean(rule.hasRate || rule.whenIdle || rule.maxLeased);
+  Boolean(rule?.hasRate || rule?.whenIdle || rule?.maxLeased);
 
 /** The rule that postpones a job at the leader. */
 export const ruleOf = ({ rules, leader }: JobModel, { offset }: Job): Rule | undefined =>
@@ -394,13 +376,10 @@ const mayExpire = (model: JobModel, job: Job) =>
 export const mustWait = (model: JobModel, job: Job): boolean =>
   isCovered(model, job) && !mayExpire(model, job);
 
-/** Whether a job has passed the rule's conditions, or its free time slot, within one step. */
+/** Whether a job has passed the rule's conditions within one step. */
 export function hasPassedRule(model: JobModel, job: Job): boolean {
   const rule = model.postponeRule;
-  if (hasConditions(rule)) {
-    return ruleOf(model, job) === rule;
-  }
-  return Boolean(rule?.hasRate && model.leader.group.returned.get(job.offset)?.at);
+  return hasConditions(rule) && ruleOf(model, job) === rule;
 }
 
 /** Takes over the postponement of a job, and its end, where the rule allows them. */
@@ -422,8 +401,7 @@ function followPostponement(model: JobModel, job: Job): void {
 /** Demands that a job changes only to the newest rule, and only if that rule matches it. */
 function followRule(model: JobModel, job: Job): void {
   const rule = ruleOf(model, job)!;
-  const mayTake =
-    rule === model.postponeRule && (rule.key === job.key || rule.takesAll || rule.givesSlots);
+  const mayTake = rule === model.postponeRule && rule.key === job.key;
   assert.ok(rule === job.rule || mayTake, `job ${job.offset} is taken by a rule for other jobs`);
   job.rule = rule;
 }
@@ -433,16 +411,16 @@ function followNewTime(model: JobModel, job: Job, dueAt: number): void {
   const rule = ruleOf(model, job);
   const wasFree = job.state === 'ready' || job.dueAt <= now || job.isPostponed;
   // A rule gives its jobs new times, and keeps those whose lease is released.
-  const isKept = job.isPostponed && !rule!.givesSlots;
+  const isKept = job.isPostponed;
   assert.ok(
     isKept || (wasFree && isCovered(model, job)),
     `job ${job.offset} is postponed while it is ${job.state}`,
   );
 
   const deadline = Math.min(...heldBackWith(model, job).map((one) => model.deadlineOf(one)));
-  const halfLife = rule!.givesSlots ? never : (now + deadline) / 2 - lateMs;
+  const halfLife = (now + deadline) / 2 - lateMs;
   assert.ok(
-    rule!.hasRate || hasConditions(rule) || dueAt >= Math.min(rule!.until, halfLife),
+    hasConditions(rule) || dueAt >= Math.min(rule!.until, halfLife),
     `job ${job.offset} returns before the rule ends`,
   );
   assert.ok(
@@ -452,21 +430,19 @@ function followNewTime(model: JobModel, job: Job, dueAt: number): void {
   Object.assign(job, { state: 'scheduled', dueAt, isPostponed: true, waitedUnder: undefined });
 }
 
-/** Records that a ready job was postponed. With a free time slot, that took no time. */
+/** Records that a ready job was postponed. If the conditions were met, that took no time. */
 function followReturn(model: JobModel, job: Job): void {
   const rule = model.postponeRule;
-  const hadFreeSlot = isCovered(model, job) && hasPassedRule(model, job);
-  if (job.isPostponed || hadFreeSlot) {
-    job.waitedUnder = hadFreeSlot ? rule : job.rule;
+  const hasPassed = isCovered(model, job) && hasPassedRule(model, job);
+  if (job.isPostponed || hasPassed) {
+    job.waitedUnder = hasPassed ? rule : job.rule;
   }
 
   // Nothing but a due time ends a hold.
-  const own = job.rule;
-  const givesWay = own?.givesSlots ? model.options.ordered === 'key' : hasConditions(own);
-  const wasTakenOver = hasConditions(rule) && (rule!.takesAll || rule!.key === job.key);
+  const givesWay = hasConditions(job.rule);
+  const wasTakenOver = hasConditions(rule) && rule!.key === job.key;
   const isHurried = mayExpire(model, job) && (givesWay || wasTakenOver);
-  const isOver = own?.takesAll && !hasConditions(own) && own.until <= model.now;
-  if (job.isPostponed && (hadFreeSlot || isHurried || isOver)) {
+  if (job.isPostponed && (hasPassed || isHurried)) {
     job.dueAt = Math.min(job.dueAt, model.now);
   }
 }

@@ -8,29 +8,16 @@ const group = 1;
 const by = 'operator';
 
 export function postpone(model: JobModel): void {
-  if (model.level < 8) {
-    return;
-  }
   const { random, leader, now } = model;
   const key = random.pick(['x', 'y']);
   const rate = random.pick(['', '1/s']);
   const forMs = random.pick([2_000, 10_000]);
-  const givesSlots = model.level < 9;
-  const whenIdle = !givesSlots && random.chance(0.6);
-  const maxLeased = givesSlots ? undefined : random.pick([undefined, undefined, 1]);
+  const whenIdle = random.chance(0.6);
+  const maxLeased = random.pick([undefined, undefined, 1]);
   const until = now + forMs;
-  const takesAll = model.level === 9;
   const postponed = model.inState('scheduled').filter(({ isPostponed }) => isPostponed);
   const before = new Map(postponed.map((job) => [job, job.dueAt]));
-  model.postponeRule = {
-    key,
-    until,
-    givesSlots,
-    takesAll,
-    hasRate: rate !== '',
-    whenIdle,
-    maxLeased,
-  };
+  model.postponeRule = { key, until, hasRate: rate !== '', whenIdle, maxLeased };
 
   const reply = leader.ask({
     type: 'postpone',
@@ -51,7 +38,7 @@ export function postpone(model: JobModel): void {
   for (const job of model
     .inState('scheduled')
     .filter((one) => one.isPostponed && before.has(one))) {
-    if (job.key !== key && !takesAll) {
+    if (job.key !== key) {
       assert.is(job.dueAt, before.get(job), `the due time of job ${job.offset}, which is no match`);
     } else if (model.deadlineOf(job) > now) {
       assert.is(job.rule, model.postponeRule, `job ${job.offset} is not taken over`);
@@ -63,9 +50,6 @@ export function postpone(model: JobModel): void {
 }
 
 export function retryPostponed(model: JobModel): void {
-  if (model.level < 8) {
-    return;
-  }
   model.postponeRule = undefined;
   const jobs = model.inState('scheduled').filter(({ isPostponed }) => isPostponed);
   let retried = 0;
@@ -84,9 +68,6 @@ export function retryPostponed(model: JobModel): void {
  * state may go.
  */
 export function deleteMatches(model: JobModel): void {
-  if (model.level < 8) {
-    return;
-  }
   const key = model.random.pick(['x', 'y']);
   const state = model.random.pick(['ready', 'scheduled', 'postponed', 'dead'] as const);
   const counted = model.jobs.filter((job) => job.key === key);

@@ -12,10 +12,10 @@ const poll = { waitMs: 500, leaseMs: undefined, consumer: 'c', user: 'u' };
  * Takes a queue through random rules of postponement, while its reads are slow, its writes are slow
  * or fail, and its leader changes. Each rule lasts five seconds.
  */
-export function queueAfterMishaps(seed: number, level: number): OneQueueLeader {
+export function queueAfterMishaps(seed: number): OneQueueLeader {
   const random = new Random(seed);
   const options = { ...random.pick(orders), leaseMs: 5_000, maxAttempts: 1_000 };
-  const leader = queueWith({ ...options, sliceMax: 3, featureLevel: () => level });
+  const leader = queueWith({ ...options, sliceMax: 3 });
   const leased: LeaseGrant[] = [];
 
   const send = () =>

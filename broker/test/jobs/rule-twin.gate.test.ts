@@ -147,7 +147,7 @@ test('the matches are delivered in the order of the twin, by priorities and keys
 
 test('whatever rules and mishaps came before, every job runs in the end, as it does without them', () => {
   for (const seed of seeds) {
-    const leader = queueAfterMishaps(seed, 9 + (seed % 2));
+    const leader = queueAfterMishaps(seed);
     runWorkers(leader, { slots: 3, runMs: 50, forMs: 40_000 });
 
     const { accepted, acked, rules } = leader.group;

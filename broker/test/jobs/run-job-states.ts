@@ -1,6 +1,5 @@
 // Draws a queue's options and its operations at random from the tables that define them, and
 // compares a leader with the manual's rules after each step.
-import { supportedFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { Random } from '../simulation/random.ts';
 import { JobModel } from './job-model.ts';
@@ -8,17 +7,15 @@ import { drawableOptions, eventRules, type VerbRule, verbRules } from './verb-ru
 
 const steps = 200;
 
-/** Makes a queue with random options. Most of them begin below the present feature level. */
+/** Makes a queue with random options. */
 function drawQueue(random: Random): JobModel {
-  const level = random.pick([7, 8, 9, 10, supportedFeatureLevel, supportedFeatureLevel]);
   for (;;) {
-    const drawn = drawableOptions(level).map(([name, { values }]) => [name, random.pick(values)]);
+    const drawn = drawableOptions.map(([name, { values }]) => [name, random.pick(values)]);
     const { overflow, ...options } = Object.fromEntries(drawn);
     try {
       return new JobModel(
         random,
         options.maxLength || options.maxBytes ? { ...options, overflow } : options,
-        level,
       );
     } catch (error) {
       if (!(error instanceof BrokerError)) {

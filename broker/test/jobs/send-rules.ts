@@ -113,7 +113,7 @@ function resultForHeldId(model: JobModel, { dedupId, replace, owner }: Drawn): s
   if (!replace) {
     return `duplicate of ${earlier.offset}`;
   }
-  return (earlier.owner ?? owner) === owner ? undefined : 'forbidden';
+  return earlier.owner === owner ? undefined : 'forbidden';
 }
 
 function refusalOf(model: JobModel, message: Drawn, replaced: Job | undefined): string | undefined {
@@ -135,9 +135,6 @@ function accept(model: JobModel, result: number | string, message: Drawn): void 
   const job = store(model, result, message, delayMs);
   if (ttlMs > 0) {
     job.expiresAt = now + ttlMs;
-  }
-  if (ttlMs > 0 && model.level < 8) {
-    Object.assign(job, { expiresAt: model.deadlineOf(job), isExpiryFinal: true });
   }
   if (dedupId && !model.isUnique) {
     model.windows.set(dedupId, { offset: job.offset, until: now + options.dedupWindowMs! });
@@ -197,7 +194,6 @@ function store(
     dueAt: now + delayMs,
     ttlFrom: now,
     expiresAt: never,
-    isExpiryFinal: false,
     diedAt: 0,
   };
   model.jobs.push(job);
@@ -205,7 +201,7 @@ function store(
 }
 
 export function correct(model: JobModel): void {
-  if (model.level < 8 || model.jobs.length === 0) {
+  if (model.jobs.length === 0) {
     return;
   }
   const original = model.random.pick(model.jobs);
@@ -233,7 +229,5 @@ export function correct(model: JobModel): void {
     return;
   }
   job.expiresAt = original.expiresAt;
-  if (!original.isExpiryFinal) {
-    job.ttlFrom = original.ttlFrom;
-  }
+  job.ttlFrom = original.ttlFrom;
 }

@@ -3,7 +3,6 @@
 // verb without a row here fails the test.
 
 import * as assert from 'uvu/assert';
-import { supportedFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { OptionSpec } from '../../../proto/option-spec.ts';
 import { groupOptions } from '../../../proto/options.ts';
 import { BrokerError } from '../../core/broker-error.ts';
@@ -34,20 +33,15 @@ export interface VerbRule {
 const group = 1;
 const by = 'operator';
 
-/** The options that the cluster's level allows, with their rules. */
-export function drawableOptions(
-  level: number,
-): [name: string, rule: OptionRule, spec: OptionSpec][] {
-  return Object.entries<OptionSpec>(groupOptions).flatMap(([name, spec]) => {
-    const rule: OptionRule | NoEffect = Reflect.get(queueOptionRules, name);
-    return 'values' in rule && (spec.level ?? 1) <= level ? [[name, rule, spec]] : [];
-  });
-}
+/** The options that have an effect on jobs, with their rules. */
+export const drawableOptions = Object.entries<OptionSpec>(groupOptions).flatMap(([name, spec]) => {
+  const rule: OptionRule | NoEffect = Reflect.get(queueOptionRules, name);
+  return 'values' in rule ? [[name, rule, spec] as const] : [];
+});
+const optionRules = drawableOptions.map(([, rule]) => rule);
 
 function update(model: JobModel): void {
-  const [name, { values }] = model.random.pick(
-    drawableOptions(model.level).filter(([, , { fixed }]) => !fixed),
-  );
+  const [name, { values }] = model.random.pick(drawableOptions.filter(([, , { fixed }]) => !fixed));
   // Times to live meet most other features.
   const patch = model.random.chance(0.3)
     ? { ttlMs: model.random.pick([0, 6_000, 20_000]) }
@@ -67,7 +61,6 @@ const endedRuleOf = ({ leader }: JobModel, job: Job) =>
 
 function receive(model: JobModel): void {
   const max = model.random.pick([1, 3]);
-  const rules = drawableOptions(model.level).map(([, rule]) => rule);
   const id = model.leader.request({
     type: 'receive',
     group,
@@ -98,7 +91,7 @@ function receive(model: JobModel): void {
       `job ${job.offset} is delivered while it is ${job.state}, or too late`,
     );
     assert.not(
-      rules.some(({ forbids }) => forbids?.(model, job)),
+      optionRules.some(({ forbids }) => forbids?.(model, job)),
       `an option forbids the delivery of ${job.offset}`,
     );
     assert.not(
@@ -124,11 +117,10 @@ function receive(model: JobModel): void {
 
 /** Demands that an option holds back each job that an empty receive has left. */
 function mustHaveNoneToDeliver(model: JobModel): void {
-  const rules = drawableOptions(model.level).map(([, rule]) => rule);
   const fillsIdle = ({ isPostponed, rule }: Job) =>
     isPostponed && rule!.whenIdle && !rule!.hasRate && !rule!.maxLeased;
   for (const job of [...model.inState('ready'), ...model.inState('scheduled').filter(fillsIdle)]) {
-    const isHeldBack = rules.some(({ forbids, mayHoldBack = forbids }) =>
+    const isHeldBack = optionRules.some(({ forbids, mayHoldBack = forbids }) =>
       mayHoldBack?.(model, job),
     );
     assert.ok(
@@ -229,10 +221,10 @@ function redrive(model: JobModel): void {
   ) {
     return void assert.is(reply.type === 'refused' && reply.refused, 'limit_reached');
   }
-  const { now, level, options } = model;
+  const { now } = model;
   let withoutId = 0;
   for (const job of chosen.toReversed()) {
-    const wantsId = level >= 8 && model.isUnique && job.dedupId !== '';
+    const wantsId = model.isUnique && job.dedupId !== '';
     const holdsId = wantsId && model.holders(job.dedupId).length === 0;
     if (wantsId && !holdsId) {
       withoutId += 1;
@@ -243,15 +235,8 @@ function redrive(model: JobModel): void {
       attempts: 0,
       dueAt: now,
       expiresAt: never,
-      isExpiryFinal: false,
+      ttlFrom: now,
     });
-    if (level >= 8) {
-      job.ttlFrom = now;
-    } else if (options.ttlMs) {
-      Object.assign(job, { ttlFrom: now, expiresAt: now + options.ttlMs, isExpiryFinal: true });
-    } else {
-      job.ttlFrom = job.sentAt;
-    }
   }
   assert.equal(reply, { type: 'done', count: chosen.length, ...(withoutId > 0 && { withoutId }) });
 }
@@ -378,12 +363,6 @@ export const eventRules: Readonly<Record<string, VerbRule>> = {
   'short history': {
     weight: 3,
     run: ({ leader }) => leader.input({ type: 'trim', below: leader.rows.length }),
-  },
-  upgrade: {
-    weight: 1,
-    run(model) {
-      model.level = Math.min(supportedFeatureLevel, model.level + 1);
-    },
   },
   crash: {
     weight: 2,

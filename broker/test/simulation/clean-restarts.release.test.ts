@@ -1,6 +1,5 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { leasesFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { Entry } from '../../../proto/log/protobuf-types.ts';
 import type { Router } from '../../router/router-interface.ts';
 import { Random } from './random.ts';
@@ -80,9 +79,6 @@ async function stopEverything(seed: number, copies: number, gapMs: number): Prom
     node.start();
   }
   await simulation.pass('a cluster', () => simulation.isServing());
-  await simulation.pass('the newest level', () =>
-    nodes.every(({ runtime }) => runtime!.featureLevel.current >= leasesFeatureLevel),
-  );
   const leases = new Map<string, string>();
   for (const queue of ['a', 'b', 'c', 'd', 'e', 'f']) {
     await call((router) => router.createQueue(actor, queue, {}));

@@ -1,7 +1,6 @@
 // The calls that collect their response from several nodes.
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { mqttFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { NodeRouter } from '../../router/node-router.ts';
 import { calmCluster } from './scenarios/calm-cluster.ts';
 import type { SimulatedNode } from './simulated-node.ts';
@@ -33,12 +32,6 @@ function testCluster(title: string, body: (cluster: Cluster) => Promise<void>): 
       node.start();
     }
     await cluster.pass('the cluster is created', () => cluster.isServing());
-    // Below the level of MQTT, a node asks no peer for its clients.
-    const hasLevel = ({ runtime }: SimulatedNode) =>
-      runtime!.featureLevel.current >= mqttFeatureLevel;
-    await cluster.pass('the feature level has risen', () =>
-      [...cluster.nodes.values()].every(hasLevel),
-    );
     await body(cluster);
   });
 }

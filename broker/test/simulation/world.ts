@@ -131,8 +131,6 @@ export function isTransient(code: ErrorCode): boolean {
     'storage_failed',
     'shutting_down',
     'timed_out',
-    // A new cluster raises its feature level only while all its nodes are up.
-    'upgrade_needed',
   ];
   return transient.includes(code);
 }

@@ -79,7 +79,7 @@ export interface WaitingConsumer extends LeaseHolder {
   readonly retries?: 'last' | 'never' | undefined;
   /** Whether the consumer takes no postponed message. */
   readonly readyOnly?: boolean | undefined;
-  /** Absent for the consumers at a node of release 0.3.0 or older, which reserves nothing. */
+  /** The memory for the response. Without it, the consumer reserves nothing. */
   readonly room?: MemoryReservation | undefined;
   /** The consumer was sent away to reserve memory, and has come back with it. */
   readonly hasReserved?: boolean | undefined;

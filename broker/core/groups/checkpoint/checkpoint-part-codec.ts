@@ -22,8 +22,6 @@ interface Parts {
   readonly keptIds: CheckpointBlocks;
   readonly stateTableBlocks: StateTableBlocks;
   readonly packedIds: PackedDedupIds | undefined;
-  /** Whether the cluster's feature level has `TopicState.time_order`. The runtime sets it. */
-  readonly storesTimeOrder?: () => boolean;
 }
 
 /**
@@ -71,8 +69,7 @@ export function encodePart(
     return PartState.encode({ dedup }).finish();
   }
   const topic = parts.topics.get(id);
-  const withTimeOrder = !isHashed && parts.storesTimeOrder?.();
-  return topic && PartState.encode({ topic: topic.encode(storedUntil, withTimeOrder) }).finish();
+  return topic && PartState.encode({ topic: topic.encode(storedUntil, isHashed) }).finish();
 }
 
 /** Loads a part of a checkpoint into its table. Returns false if the part is a group or a topic. */

@@ -30,8 +30,6 @@ interface Block {
  * replica cuts its own.
  */
 export class StateTableBlocks {
-  /** Returns whether every node of the cluster can read blocks. */
-  isAllowed: () => boolean = () => false;
   /** A set gets blocks from `splitFrom` rows on, and each has at most `rowsMax`. */
   sizes = { splitFrom: 4_096, rowsMax: 2_048 };
   readonly #byGroup = new Map<number, Partial<Record<StateTableKind, Block[]>>>();
@@ -132,7 +130,7 @@ export class StateTableBlocks {
         this.#drop(block);
       }
     }
-    if (!isSame && (set === undefined || set.count < this.sizes.splitFrom || !this.isAllowed())) {
+    if (!isSame && (set === undefined || set.count < this.sizes.splitFrom)) {
       return [];
     }
     const blocks = isSame ? this.#renewChanged(set, before) : this.#cut(set, 0, set.count);

@@ -34,17 +34,28 @@ for (const [kind, begin] of Object.entries(beginnings)) {
     leader.pass(1_200);
     assert.is(leader.group.expired, 1);
   });
+}
 
+/** The same ways below feature level 8, where the entry stores a final deadline. */
+const oldBeginnings: typeof beginnings = {
+  'with a longer time of its own': (leader) => {
+    const message = { stream: 1, payload: new Uint8Array(10), expiresAt: leader.now + 6_000 };
+    leader.restartAfter({ message });
+  },
+  'that was redriven': (leader) => {
+    leader.reject(leader.lease(1));
+    leader.pass(60_000);
+    const redriven = { group: 1, offsets: leader.deadOffsets, expiresAt: leader.now + 6_000 };
+    leader.restartAfter({ redriven });
+  },
+};
+
+for (const [kind, begin] of Object.entries(oldBeginnings)) {
   test(`a message ${kind} below feature level 8 keeps its deadline after the upgrade`, () => {
     for (const ttlMs of [0, 1_000]) {
-      let level = 7;
-      const leader = new OneQueueLeader({ ttlMs: 6_000, featureLevel: () => level });
+      const leader = new OneQueueLeader({ ttlMs: 6_000 });
       begin(leader);
-      const isOld = ({ message, redriven }: (typeof leader.log)[number]) =>
-        !message?.followsTtl && !redriven?.restartsTtl;
-      assert.ok(leader.log.every(isOld));
       leader.define({ ttlMs });
-      level = 8;
       restart(leader);
       leader.pass(5_900);
       assert.is(leader.group.live, 1);

@@ -290,8 +290,7 @@ function settleAsOldRelease(
     nack: returnedEntry(1, failed, 'u'),
     reject: deadEntry(1, failed, 'u'),
   };
-  leader.rows.push(Entry.encode({ timestamp: leader.now, ...entries[kind] }).finish());
-  leader.restart();
+  leader.restartAfter(entries[kind]);
 }
 
 test('the ack at which release 0.2.0 stopped is ignored, and its messages are delivered', () => {

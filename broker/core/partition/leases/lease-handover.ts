@@ -1,8 +1,4 @@
 import { limits } from '../../../../proto/limits.ts';
-import {
-  leasesFeatureLevel,
-  ruleWindowsFeatureLevel,
-} from '../../../../proto/log/feature-level.ts';
 import type { GroupDispatcher } from '../../dispatch/group-dispatcher.ts';
 import type { Lease } from '../../dispatch/leases/lease.ts';
 import type { InputOf, PlannedLeaderChange } from '../input-and-effect-types.ts';
@@ -56,8 +52,7 @@ export class LeaseHandover extends LeaderPart {
     const isKept = (lease: Lease) =>
       lease.settling === undefined && (stop !== 'single' || lease.outlivesNode);
     // An unconfirmed clock gives dates that the next leader may not share.
-    const isUnconfirmed =
-      this.leader.doubtMs > 0 && this.leader.featureLevel() >= leasesFeatureLevel;
+    const isUnconfirmed = this.leader.doubtMs > 0;
     let count = 0;
     for (const { group, leases } of dispatchers.values()) {
       const going = [...leases.values()].filter(isKept);
@@ -96,9 +91,6 @@ export class LeaseHandover extends LeaderPart {
       }
     }
 
-    if (leader.featureLevel() < ruleWindowsFeatureLevel) {
-      return;
-    }
     for (const [group, { rules }] of leader.gates) {
       const ruleWindows = rules.flatMap((conditions) => conditions.encodeWindow() ?? []);
       if (ruleWindows.length > 0 && leader.liveGroup(group)) {

@@ -29,18 +29,8 @@ function acksByHandle(
   leader: OneQueueLeader,
   { lease: { group, offset, from, size, attempt } }: LeaseGrant,
 ): boolean {
-  for (const handle of [{ revivedAt: 0 }, {}]) {
-    leader.ask({
-      type: 'deleteMessage',
-      group,
-      offset,
-      from,
-      size,
-      by: 'u',
-      ackedAttempt: attempt,
-      ...handle,
-    });
-  }
+  const handle = { ackedAttempt: attempt, revivedAt: 0 };
+  leader.ask({ type: 'deleteMessage', group, offset, from, size, by: 'u', ...handle });
   return leader.group.acked > 0;
 }
 

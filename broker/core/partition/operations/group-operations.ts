@@ -1,5 +1,4 @@
 import { limits } from '../../../../proto/limits.ts';
-import { lifetimesFeatureLevel, repairsFeatureLevel } from '../../../../proto/log/feature-level.ts';
 import { type IRevivedJob, Outcome, PurgeScope } from '../../../../proto/log/protobuf-types.ts';
 import { jobOwnerOf } from '../../dedup/unique-job-ids.ts';
 import type { GroupDispatcher } from '../../dispatch/group-dispatcher.ts';
@@ -173,15 +172,9 @@ export class GroupOperations extends LeaderPart {
 
   #redrive(input: InputOf<'redrive'>, dispatcher: GroupDispatcher): void {
     const { id, offsets } = input;
-    const { dead, definition, expiries, returned, seek } = dispatcher.group;
+    const { dead, returned, seek } = dispatcher.group;
     const chosen =
       offsets === undefined ? dead.offsets() : Float64Array.from(new Set(offsets)).sort();
-    const tooMany = (what: string) =>
-      this.leader.refuse(id, 'limit_reached', `The queue holds too many ${what}.`);
-    const needsDeadlines =
-      definition.ttlMs > 0 && this.leader.featureLevel() < lifetimesFeatureLevel;
-    const hasDeadlineSpace =
-      !needsDeadlines || expiries.count + chosen.length <= limits.expiriesMax;
     // SQS returns dead letters when a policy ends. A move that has begun must finish first.
     const mustWaitForMove = input.keepsAttempts && this.#copying.has(dispatcher.group);
     if (offsets?.some((offset) => !dead.has(offset))) {
@@ -193,9 +186,8 @@ export class GroupOperations extends LeaderPart {
     else if (seek !== undefined) {
       this.leader.refuse(id, 'seek_in_progress');
     } else if (returned.count + chosen.length > limits.returnedMax) {
-      tooMany('returned messages (returnedMax)');
-    } else if (!hasDeadlineSpace) {
-      tooMany('messages with a deadline (expiriesMax)');
+      const detail = 'The queue holds too many returned messages (returnedMax).';
+      this.leader.refuse(id, 'limit_reached', detail);
     } else if (this.#exceedsLimit(dispatcher, offsets)) {
       this.#refuseFull(id);
     } else {
@@ -211,9 +203,7 @@ export class GroupOperations extends LeaderPart {
     const { leader } = this;
     const { input, dispatcher, chosen, count } = redrive;
     const offsets = [...chosen.subarray(count, count + leader.sliceMax)];
-    const givesIdsBack =
-      dispatcher.group.definition.dedupUntil && leader.featureLevel() >= repairsFeatureLevel;
-    if (!givesIdsBack) {
+    if (!dispatcher.group.definition.dedupUntil) {
       this.#redriveBatch(redrive, offsets, []);
       return;
     }
@@ -249,9 +239,8 @@ export class GroupOperations extends LeaderPart {
       return;
     }
     const jobs = this.#unique.withFreeIds(dispatcher.group, uniqueJobs);
-    const lifetime = this.#newLifetime(dispatcher.group);
     const last = leader.append({
-      redriven: { group, offsets, by, keepsAttempts, jobs, ...lifetime },
+      redriven: { group, offsets, by, keepsAttempts, jobs, restartsTtl: true },
     });
     leader.locks.lockUntil(last, dispatcher);
     this.#unique.reserve(dispatcher.group, jobs, last);
@@ -265,14 +254,6 @@ export class GroupOperations extends LeaderPart {
         leader.reply(id, { type: 'done', count, ...(withoutId > 0 && { withoutId }) });
       }
     });
-  }
-
-  /** The fields of a redrive that let the group's time to live begin anew. */
-  #newLifetime({ definition: { ttlMs } }: DeliveryGroup) {
-    if (this.leader.featureLevel() >= lifetimesFeatureLevel) {
-      return { restartsTtl: true };
-    }
-    return { expiresAt: ttlMs > 0 ? this.leader.now + ttlMs : 0 };
   }
 
   /**
@@ -314,7 +295,7 @@ export class GroupOperations extends LeaderPart {
       isReturned: true,
     }));
     const entry = settledEntry(group, Outcome.DROPPED_DELETED, ended, '');
-    entry.settled!.moved = same.flatMap(({ moved }) => moved ?? []);
+    entry.settled!.moved = same.map(({ moved }) => moved);
     const last = this.leader.append(entry);
     const moved = same.map(({ offset }) => dispatcher.group.dead.get(offset)!);
     this.leader.pending.add(
@@ -347,8 +328,8 @@ export class GroupOperations extends LeaderPart {
 
   /** Whether a lease that has ended may still ack its message. */
   #mayAckLate({ group, leases }: GroupDispatcher, input: InputOf<'deleteMessage'>): boolean {
-    const { offset, ackedAttempt = 0, revivedAt } = input;
-    if (revivedAt !== undefined && revivedAt !== group.revivedAt(offset)) {
+    const { offset, ackedAttempt = 0, revivedAt = 0 } = input;
+    if (revivedAt !== group.revivedAt(offset)) {
       return false;
     }
     if (ackedAttempt <= lastTakenBackAttempt(group.takeBackOutcome, offset)) {
@@ -360,7 +341,7 @@ export class GroupOperations extends LeaderPart {
     }
     // In a group with key order, the ack would free the key's next message while a later delivery
     // still runs.
-    if (revivedAt !== undefined && group.definition.ordered !== 'key') {
+    if (group.definition.ordered !== 'key') {
       return true;
     }
     return (

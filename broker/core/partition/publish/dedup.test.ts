@@ -93,7 +93,7 @@ test('uncommitted ids count towards the switch, and a switch that was not stored
   );
 });
 
-test('a partition that has many ids switches without a send, once the feature level allows it', () => {
+test('a partition that already has many ids switches without a send', () => {
   let min = Number.POSITIVE_INFINITY;
   const leader = new OneQueueLeader({ dedupRule: (count) => packingFrom(min)(count) });
   leader.send(...ids(0, 20));

@@ -1,6 +1,5 @@
 import type { ErrorCode } from '../../../../proto/error-catalogue.ts';
 import { limits } from '../../../../proto/limits.ts';
-import { lifetimesFeatureLevel } from '../../../../proto/log/feature-level.ts';
 import type { IDedupRule, IMessage, ISenderRule } from '../../../../proto/log/protobuf-types.ts';
 import { retryContradiction } from '../../../../proto/shared/check-retry-options.ts';
 import { DedupTable } from '../../dedup/dedup-table.ts';
@@ -42,12 +41,6 @@ interface TargetRefused extends RefusedOutcome {
 const tooManyUncommitted: RefusedOutcome = {
   refused: 'too_many_requests',
   detail: 'Too many bytes are waiting for replication.',
-};
-
-const tooLargeForLevel: RefusedOutcome = {
-  refused: 'payload_too_large',
-  detail:
-    'Over 1 MiB needs feature level 6. Run the new release on every node, without --max-feature-level.',
 };
 
 /** The number of senders that need no limit of bytes, because so few take little memory. */
@@ -109,7 +102,7 @@ export class PublishHandler extends LeaderPart {
    * uncommitted first try.
    */
   readonly #senders: PendingSenders;
-  /** The term nonce of this leader's messages. 0 until the cluster's feature level allows one. */
+  /** The term nonce of this leader's messages. It is drawn at the first publish. */
   #termNonce = 0;
   /** Dedup ids of uncommitted messages. The replicated state has the committed ones. */
   readonly #dedup = new DedupTable(Number.POSITIVE_INFINITY);
@@ -585,9 +578,7 @@ export class PublishHandler extends LeaderPart {
 
   #setExpiry(message: IMessage, ttlMs: number): void {
     message.expiresAt = this.leader.now + ttlMs;
-    if (this.leader.featureLevel() >= lifetimesFeatureLevel) {
-      message.followsTtl = true;
-    }
+    message.followsTtl = true;
   }
 
   #withholdReplaced(message: IMessage, offset: number): void {
@@ -695,9 +686,6 @@ export class PublishHandler extends LeaderPart {
     const size = message.payload?.length ?? 0;
     if (size > limits.payloadBytesMax) {
       return { refused: 'payload_too_large' };
-    }
-    if (size > (this.leader.payloadBytesMax?.() ?? size)) {
-      return tooLargeForLevel;
     }
     const contradiction = message.retry && retryContradiction(message.retry);
     if (contradiction) {

@@ -87,9 +87,10 @@ test('of several dead letters with one id, the newest gets it, and the response 
   assert.equal(cancelAs(leader, 'ann'), [newest]);
 });
 
-test('below feature level 8, a redrive gives no id back', () => {
-  const { leader } = withDeadJob({ featureLevel: () => 7 });
-  leader.redrive();
+test('a redrive that was stored below feature level 8 gives no id back', () => {
+  const { leader, dead } = withDeadJob();
+  leader.restartAfter({ redriven: { group: 1, offsets: [dead] } });
+  assert.is(leader.group.live, 1);
   assert.equal(cancelAs(leader, 'ann'), []);
 });
 

@@ -22,7 +22,6 @@ export class OneQueueLeader extends TestLeader {
       senderRule,
       drawTermNonce,
       postponedMax,
-      featureLevel,
       ...rest
     } = options;
     super({
@@ -32,7 +31,6 @@ export class OneQueueLeader extends TestLeader {
       ...(senderRule && { senderRule }),
       ...(drawTermNonce && { drawTermNonce }),
       ...(postponedMax && { postponedMax }),
-      ...(featureLevel && { featureLevel }),
     });
     this.define(rest);
   }

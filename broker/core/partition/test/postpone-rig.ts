@@ -1,4 +1,5 @@
 // Shortcuts for the tests of postponing: a flood, other messages and workers.
+import type { IPostponeRule } from '../../../../proto/log/protobuf-types.ts';
 import type { LeaseGrant } from '../../dispatch/leases/lease.ts';
 import { postponedCount, readyCount } from '../../postpone/postponed-state-lookups.ts';
 import type { InputOf } from '../input-and-effect-types.ts';
@@ -19,6 +20,20 @@ export const queueWith = (options: ConstructorParameters<typeof OneQueueLeader>[
 export function postpone(leader: OneQueueLeader, rule: Partial<InputOf<'postpone'>>) {
   const plain = { search: 'sender:flood', rate: '', partitions: 1, forMs: hour, by: 'ana' };
   return leader.ask({ ...plain, ...rule, type: 'postpone', group: 1 });
+}
+
+/** The fields that each feature level has added to a rule. */
+const fieldsOfLevel = { 8: {}, 9: { isCorrected: true }, 10: { isCorrected: true, id: 1 } };
+
+/** Stores a rule as a leader at an earlier feature level wrote it, and starts a new leader. */
+export function storeOldRule(
+  leader: OneQueueLeader,
+  level: keyof typeof fieldsOfLevel,
+  { forMs = hour, ...rule }: IPostponeRule & { readonly forMs?: number } = {},
+): void {
+  const plain = { group: 1, search: 'sender:flood', partitions: 1, by: 'ana' };
+  const until = leader.now + forMs;
+  leader.restartAfter({ postponeRule: { ...plain, ...fieldsOfLevel[level], ...rule, until } });
 }
 
 export function counts({ group, partition }: OneQueueLeader) {

@@ -207,6 +207,12 @@ export class TestLeader {
     this.#perform(this.partition.becomeLeader(this.now, this.doubtMs));
   }
 
+  /** Stores an entry as an earlier release wrote it, and starts a new leader. */
+  restartAfter(entry: IEntry): void {
+    this.#write([Entry.encode({ timestamp: this.now, ...entry }).finish()]);
+    this.restart();
+  }
+
   /** Like `restart`, but the old leader steps down and responds to its open requests. */
   failOver(kept = 0): void {
     this.#write(this.writes.splice(0).flat().slice(0, kept));

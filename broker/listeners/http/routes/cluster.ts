@@ -63,7 +63,6 @@ export const clusterRoutes = [
     permission: 'an admin',
     body: ClusterSettingsPatch,
     responses: { 200: { description: 'The new settings', schema: ClusterSettings } },
-    errors: ['upgrade_needed'],
     handle: ({ router }, { identity, body }) => router.updateSettings(identity, body),
   }),
 
@@ -158,7 +157,6 @@ export const clusterRoutes = [
       "All login sessions, signed service tokens and feed tickets are revoked at once, including the caller's. Passwords and short tokens stay valid.",
     permission: 'an admin',
     responses: { 200: { description: 'The key is replaced', schema: KeyReplacement } },
-    errors: ['upgrade_needed'],
     handle: ({ auth }, { identity }) => auth.replaceSigningKey(identity),
   }),
 ];

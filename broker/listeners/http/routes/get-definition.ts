@@ -15,7 +15,7 @@ export const definitionRoutes = namedKinds.map(({ noun, Noun, tag }) =>
     },
     handle: ({ router }, { identity, params }, reply) => {
       if (tag !== 'topics') {
-        announceProcess(router[tag], reply);
+        announceProcess(reply);
       }
       return router.definition(identity, noun, params.name);
     },

@@ -89,7 +89,7 @@ function consumerRoutes({ noun, Noun, tag }: GroupRouteNames): RestRoute[] {
           pollId,
           reservation,
         };
-        announceProcess(edge.router[tag], reply);
+        announceProcess(reply);
         onUnsent(reply, () => call.onLeave?.());
 
         const response = await receive(edge, call);
@@ -159,7 +159,7 @@ function browseRoutes({ noun, Noun, tag }: GroupRouteNames): RestRoute[] {
       description: `Selects messages by \`state\` (default \`ready\`) and by content (\`search\`). A page has at most ${limits.browsePayloadsMax} messages. Continue while there is a cursor, even after an empty page. Finished messages are at \`GET /v1/${tag}/{name}/finished\`.`,
       querystring: schemas.BrowseQuery,
       responses: { 200: { description: 'A page', schema: schemas.BrowsePage } },
-      errors: ['invalid_search', 'invalid_cursor', 'upgrade_needed'],
+      errors: ['invalid_search', 'invalid_cursor'],
       handle: (
         edge,
         { identity, params, query: { state = 'ready', limit, payloadText, ...rest } },
@@ -181,7 +181,7 @@ function browseRoutes({ noun, Noun, tag }: GroupRouteNames): RestRoute[] {
         'Lists the acked, expired and dropped messages with their results, newest first within each partition. `since` says how far back the history goes. Continue while there is a cursor, even after an empty page.',
       querystring: FinishedQuery,
       responses: { 200: { description: 'A page', schema: FinishedPage } },
-      errors: ['invalid_search', 'invalid_cursor', 'upgrade_needed'],
+      errors: ['invalid_search', 'invalid_cursor'],
       handle: (edge, { identity, params, query: { limit, payloadText, ...rest } }, reply) => {
         const query = { ...rest, limit: messageLimit(limit) };
         const read = async (signal: AbortSignal) =>
@@ -210,13 +210,7 @@ function messageRoutes({ noun, Noun, tag }: GroupRouteNames): RestRoute[] {
       params: exactObject({ name: QueueName, id: MessageId }),
       body: schemas.TakeBackRequest,
       responses: { 200: { description: 'Taken back', schema: schemas.TakeBackResult } },
-      errors: [
-        'invalid_message_id',
-        'message_not_found',
-        'not_leased',
-        'limit_reached',
-        'upgrade_needed',
-      ],
+      errors: ['invalid_message_id', 'message_not_found', 'not_leased', 'limit_reached'],
       handle: async ({ router }, { identity, params, body }) =>
         withInstants(await router[tag].takeBack(identity, params.name, params.id, body.attempt)),
     }),
@@ -287,7 +281,6 @@ function deliveryRoutes({ noun, Noun, tag }: GroupRouteNames): RestRoute[] {
       summary: `List incidents: periods in which a ${noun} was late or failed`,
       description: `A ${noun} keeps its last ${limits.incidentsKept} incidents, for three days. Values and errors are shown only to callers who may read the messages.`,
       responses: { 200: { description: 'The incidents', schema: IncidentList } },
-      errors: ['upgrade_needed'],
       handle: async ({ router }, { identity, params }) => ({
         incidents: await router.overview.incidents(identity, noun, params.name),
       }),
@@ -310,7 +303,6 @@ function deliveryRoutes({ noun, Noun, tag }: GroupRouteNames): RestRoute[] {
       responses: {
         200: { description: 'The workers, most failures first', schema: WorkerList },
       },
-      errors: ['upgrade_needed'],
       handle: async ({ router }, { identity, params }) => ({
         workers: (await router[tag].workers(identity, params.name)).map(withInstants),
       }),
@@ -338,10 +330,8 @@ function deliveryRoutes({ noun, Noun, tag }: GroupRouteNames): RestRoute[] {
  * Tells a worker that it may name its process. A worker asks for the options of its group before
  * its first receive.
  */
-export function announceProcess({ takesProcess }: GroupCalls, reply: FastifyReply): void {
-  if (takesProcess === true) {
-    reply.header(takesProcessHeader.name, takesProcessHeader.value);
-  }
+export function announceProcess(reply: FastifyReply): void {
+  reply.header(takesProcessHeader.name, takesProcessHeader.value);
 }
 
 /** Calls `callback` if the connection closes before the whole HTTP response was flushed. */

@@ -18,7 +18,6 @@ export const jobRoutes = [
     permission: 'the sender of the job, or a user who may read the messages of its queue',
     querystring: schemas.JobQuery,
     responses: { 200: { description: 'The job, if there is one', schema: schemas.FoundJob } },
-    errors: ['upgrade_needed'],
     handle: async ({ router }, { identity, params, query: { dedupId, base64 } }, reply) => {
       const job = await router.findJob(identity, params.name, dedupId, disconnectSignalOf(reply));
       if (job === undefined) {
@@ -38,7 +37,7 @@ export const jobRoutes = [
       'the owner of the queue, an admin, or the sender of a waiting job; with `sendersCancel`, also of a running one',
     body: schemas.CancelRequest,
     responses: { 200: { description: 'The jobs that were dropped', schema: schemas.CancelResult } },
-    errors: ['invalid_options', 'upgrade_needed'],
+    errors: ['invalid_options'],
     handle: async ({ router }, { identity, params, body }, reply) => {
       const result = await router.cancelJob(identity, params.name, body.dedupId);
       reply.request.droppedIds = result.cancelled.map(({ id }) => id);
@@ -52,7 +51,7 @@ export const jobRoutes = [
     permission: prefixPermission,
     querystring: schemas.PrefixQuery,
     responses: { 200: { description: 'The number of jobs', schema: schemas.PrefixCount } },
-    errors: ['invalid_options', 'upgrade_needed'],
+    errors: ['invalid_options'],
     handle: ({ router }, { identity, params, query }, reply) =>
       router.jobsByPrefix.count(identity, params.name, query.prefix, disconnectSignalOf(reply)),
   }),
@@ -66,7 +65,7 @@ export const jobRoutes = [
     responses: {
       200: { description: 'The number of dropped jobs', schema: schemas.CancelPrefixResult },
     },
-    errors: ['invalid_options', 'upgrade_needed'],
+    errors: ['invalid_options'],
     handle: ({ router }, { identity, params, body }, reply) =>
       router.jobsByPrefix.cancel(identity, params.name, body, disconnectSignalOf(reply)),
   }),

@@ -96,7 +96,7 @@ export const feedRoutes = [
     ].join('\n\n'),
     querystring: LatestQuery,
     responses: { 200: { description: 'The latest messages', schema: LatestMessages } },
-    errors: ['invalid_name', 'upgrade_needed', ...notFound],
+    errors: ['invalid_name', ...notFound],
     handle: (edge, { identity, query: { since, limit = 20, payloadText, ...of } }, reply) => {
       if (Object.keys(of).length > 1) {
         throw invalidField('/query', 'takes only one of queue, subscription and topic');

@@ -54,13 +54,7 @@ export const messageRoutes = [
       200: { description: 'It has ended', schema: MessageEnd },
       204: { description: 'It has not ended yet' },
     },
-    errors: [
-      'invalid_message_id',
-      'message_not_found',
-      'result_gone',
-      'limit_reached',
-      'upgrade_needed',
-    ],
+    errors: ['invalid_message_id', 'message_not_found', 'result_gone', 'limit_reached'],
     handle: async (
       { router, waiting },
       { identity, params, query: { waitMs = 0, base64 } },
@@ -90,7 +84,7 @@ export const messageRoutes = [
     permission: resultReaders,
     body: EndsRequest,
     responses: { 200: { description: 'The messages that have ended', schema: MessageEnds } },
-    errors: ['invalid_message_id', 'limit_reached', 'upgrade_needed'],
+    errors: ['invalid_message_id', 'limit_reached'],
     writes: false,
     handle: async (edge, { identity, body: { base64, waitMs = 0, ...query } }, reply) => {
       using call = edge.waiting.begin(reply, identity, waitMs);

@@ -44,7 +44,7 @@ export const queueRoutes = [
     summary: 'A queue: options, counts, rates',
     responses: { 200: { description: 'The queue', schema: schemas.Queue } },
     handle: async ({ router }, { identity, params }, reply) => {
-      announceProcess(router.queues, reply);
+      announceProcess(reply);
       return withInstants(await router.getQueue(identity, params.name));
     },
   }),

@@ -21,7 +21,7 @@ function deleteRoutes({ noun, Noun, tag }: GroupRouteNames): RestRoute[] {
       description: `A page has at most ${limits.matchesMax} ids. Continue while there is a cursor, even after an empty page.`,
       querystring: schemas.MatchesQuery,
       responses: { 200: { description: 'A page', schema: schemas.MatchesPage } },
-      errors: ['invalid_search', 'invalid_cursor', 'upgrade_needed'],
+      errors: ['invalid_search', 'invalid_cursor'],
       handle: ({ router }, { identity, params, query }, reply) =>
         router[tag].matches.list(identity, params.name, query, disconnectSignalOf(reply)),
     }),
@@ -64,7 +64,6 @@ function postponeRoutes({ noun, Noun, tag }: GroupRouteNames): RestRoute[] {
           schema: schemas.Postponement,
         },
       },
-      errors: ['upgrade_needed'],
       handle: ({ router }, { identity, params }) =>
         router[tag].matches.postponement(identity, params.name),
     }),

@@ -148,7 +148,6 @@ export const sendRoutes = [
       'message_gone',
       'expires_before_due',
       'idempotency_key_reused',
-      'upgrade_needed',
     ],
     handle: ({ router, clock }, { identity, params, headers, body }) => {
       const target = { queue: params.name };
@@ -173,7 +172,7 @@ export const sendRoutes = [
     permission: 'a user who may receive from the queue, and send to the other one',
     body: CopyRequest,
     responses: { 200: { description: 'One result for each id, in order', schema: CopyResults } },
-    errors: ['invalid_message_id', 'upgrade_needed'],
+    errors: ['invalid_message_id'],
     handle: async ({ router }, { identity, params, body }) => ({
       results: await router.copy(identity, params.name, body),
     }),

@@ -73,7 +73,7 @@ export const subscriptionRoutes = [
     summary: 'A subscription: filter, options, counts, rates',
     responses: { 200: { description: 'The subscription', schema: schemas.Subscription } },
     handle: async ({ router }, { identity, params }, reply) => {
-      announceProcess(router.subscriptions, reply);
+      announceProcess(reply);
       return toJson(await router.subscriptions.get(identity, params.name));
     },
   }),

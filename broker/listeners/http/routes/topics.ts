@@ -34,7 +34,7 @@ export const topicRoutes = [
     summary: 'List topics',
     querystring: schemas.ListNamesQuery,
     responses: { 200: { description: 'A page', schema: schemas.TopicPage } },
-    errors: ['invalid_search', 'invalid_cursor', 'upgrade_needed'],
+    errors: ['invalid_search', 'invalid_cursor'],
     handle: async ({ router }, { identity, query }) =>
       toListJson('topics', await router.topics.list(identity, toListQuery(query, identity))),
   }),
@@ -108,7 +108,7 @@ export const topicRoutes = [
     description: `Sorted by address within each topic and partition. A page has at most ${limits.browsePayloadsMax} messages. Continue while there is a cursor, even after an empty page.`,
     querystring: schemas.RetainedQuery,
     responses: { 200: { description: 'A page', schema: schemas.TopicMessages } },
-    errors: ['invalid_filter', 'invalid_cursor', 'topic_not_found', 'upgrade_needed'],
+    errors: ['invalid_filter', 'invalid_cursor', 'topic_not_found'],
     handle: (edge, { identity, query: { payloadText, ...query } }, reply) =>
       readWithinBudget({ edge, identity, reply }, responseBytesMax.page, async () => {
         const page = await edge.router.topics.latest(identity, {
@@ -130,7 +130,7 @@ export const topicRoutes = [
     responses: {
       200: { description: 'A page of the rows of the tree', schema: schemas.AddressPage },
     },
-    errors: ['invalid_cursor', 'topic_not_found', 'upgrade_needed'],
+    errors: ['invalid_cursor', 'topic_not_found'],
     handle: ({ router }, { identity, query }) => router.topics.addresses(identity, query),
   }),
 

@@ -35,7 +35,7 @@ export const userRoutes = [
     permission: 'an admin',
     body: schemas.ImportedUser,
     responses: { 201: { description: 'Created', schema: schemas.User } },
-    errors: ['user_exists', 'limit_reached', 'upgrade_needed'],
+    errors: ['user_exists', 'limit_reached'],
     options: smallBody,
     handle: async ({ auth }, { identity, body }) =>
       withInstants(await auth.importUser(identity, body.username, body.passwordHash)),
@@ -148,7 +148,7 @@ export const userRoutes = [
     permission: 'an admin; admins cannot delete themselves',
     params: schemas.UserParams,
     responses: { 200: { description: 'What ended with the user', schema: schemas.RemovedUser } },
-    errors: ['user_not_found', 'user_in_use', 'upgrade_needed'],
+    errors: ['user_not_found', 'user_in_use'],
     handle: ({ auth, router }, { identity, params }) =>
       auth.removeUser(identity, params.name, (user, client) =>
         router.clients.remove(identity, user, client),

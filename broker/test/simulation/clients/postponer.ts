@@ -43,8 +43,7 @@ export class Postponer implements Participant {
     name: string,
   ): Promise<void> {
     const search = this.#random.pick(searches);
-    const expected = [missing, 'upgrade_needed'] as const;
-    await attempt(this.#around.world, `postponer: ${chore} in ${name}`, expected, (router) => {
+    await attempt(this.#around.world, `postponer: ${chore} in ${name}`, [missing], (router) => {
       const { matches } = calls(router);
       if (chore === 'postpone') {
         return this.#postpone(matches, name, search);

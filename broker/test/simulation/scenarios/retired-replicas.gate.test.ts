@@ -11,8 +11,8 @@ const longMs = keepMs + 4_000;
 const revival = { id: 'revival', partitions: [1] };
 
 /** Returns a cluster whose partition has just moved from n1 to n4. */
-async function afterMove(settings: Partial<SimulatedNode> = {}): Promise<MovedPartition> {
-  const cluster = new MovedPartition(4, settings);
+async function afterMove(): Promise<MovedPartition> {
+  const cluster = new MovedPartition(4);
   await cluster.start();
   await cluster.moveTo('n2', 'n3', 'n4');
   return cluster;
@@ -46,16 +46,12 @@ test('a replica that has moved away is closed, kept for the set time, and then d
   await cluster.audit();
 });
 
-test('a replica that was left behind below feature level 10 is deleted after the upgrade', async () => {
-  const cluster = await afterMove({ maxFeatureLevel: 9 });
-  await cluster.pass(longMs);
+test('a retired replica that a node finds at its start is deleted', async () => {
+  const cluster = await afterMove();
+  await cluster.wait(cluster.node('n1').stop());
   assert.ok(cluster.holds('n1'));
 
-  for (const node of cluster.simulation.nodes.values()) {
-    node.maxFeatureLevel = undefined;
-    await cluster.wait(node.stop());
-    await cluster.wait(node.start());
-  }
+  await cluster.wait(cluster.node('n1').start());
   await deletion(cluster);
 });
 

@@ -1,7 +1,6 @@
 // Images of running nodes that are put back (docs/internals/replication.md, rules 58, 69 and 70).
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { comparedDeletionFeatureLevel } from '../../../../proto/log/feature-level.ts';
 import { backUp } from '../failures/disaster.ts';
 import type { DiskCopy } from '../simulated-disk.ts';
 import type { SimulatedNode } from '../simulated-node.ts';
@@ -22,8 +21,8 @@ function restore(cluster: MovedPartition, node: SimulatedNode, image: DiskCopy):
 }
 
 /** Moves the only replica, and puts back an image of its new node from the middle of the move. */
-async function afterRestoredMove(settings: Partial<SimulatedNode> = {}) {
-  const cluster = new MovedPartition(3, settings, { copies: 1, minInSync: 1 });
+async function afterRestoredMove() {
+  const cluster = new MovedPartition(3, {}, { copies: 1, minInSync: 1 });
   await cluster.start();
   // An image that also lacks entries of the catalog would be noticed (rule 23).
   await cluster.pass(10_000);
@@ -97,12 +96,6 @@ test('an operator gives up such a replica by renewing its store', async () => {
   restore(cluster, old, await backUp(old));
 
   await cluster.until(() => !cluster.holds(old.name));
-});
-
-test('below feature level 11, a moved replica is deleted without a comparison', async () => {
-  const maxFeatureLevel = comparedDeletionFeatureLevel - 1;
-  const { cluster, old } = await afterRestoredMove({ maxFeatureLevel });
-  assert.not.ok(cluster.holds(old.name));
 });
 
 test.run();

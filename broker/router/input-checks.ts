@@ -47,10 +47,7 @@ export function checkName(name: string): void {
 const validators = new Map<XSchema, Validator>();
 
 function fitsSchema(schema: XSchema, value: object): boolean {
-  if (!validators.has(schema)) {
-    validators.set(schema, Compile(schema));
-  }
-  return validators.get(schema)!.Check(value);
+  return validators.getOrInsertComputed(schema, () => Compile(schema)).Check(value);
 }
 
 /**

@@ -3,7 +3,6 @@ import type { ClusterSettingsPatch } from '../../proto/http/cluster.ts';
 import type { ExplainQuery } from '../../proto/http/explain-route.ts';
 import type { CopyRequest } from '../../proto/http/messages.ts';
 import { lacksDiskSpace } from '../../proto/limits.ts';
-import { deliveryOptions, deliveryOptionsOf, queueMessageOptions } from '../../proto/options.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { Actor } from '../core/catalog/access/authorize.ts';
 import { may, requireAllowed } from '../core/catalog/access/authorize.ts';

@@ -118,9 +118,8 @@ export class AdmissionQueue {
 
     return new Promise((resolve, refuse) => {
       const start = () => resolve(this.#timed(call));
-      const calls = this.#waiting.get(user) ?? new Set();
+      const calls = this.#waiting.getOrInsertComputed(user, () => new Set());
       calls.add({ since: this.#loop.now(), memory, start, refuse });
-      this.#waiting.set(user, calls);
     });
   }
 

@@ -80,8 +80,8 @@ export class BlockingMemoryBudget extends MemoryBudget {
         wait.admit();
       };
       const waiter = { bytes: wait.bytes, admit };
-      const line = this.#lines.get(user) ?? new Set();
-      this.#lines.set(user, line.add(waiter));
+      const line = this.#lines.getOrInsertComputed(user, () => new Set());
+      line.add(waiter);
       return () => line.delete(waiter) && line.size === 0 && this.#lines.delete(user);
     };
     return withinTime(this.#after, waitMs, join, signal);

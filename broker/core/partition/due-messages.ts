@@ -138,12 +138,7 @@ export class DueMessages extends LeaderPart {
   }
 
   #timersOf(group: number): DueTimers {
-    let timers = this.#groups.get(group);
-    if (timers === undefined) {
-      timers = new DueTimers();
-      this.#groups.set(group, timers);
-    }
-    return timers;
+    return this.#groups.getOrInsertComputed(group, () => new DueTimers());
   }
 
   /**
@@ -388,8 +383,7 @@ export class DueMessages extends LeaderPart {
     const { group, offsets } = due;
     const entry = this.leader.append({ due });
 
-    const woken = this.#woken.get(group) ?? new Set<number>();
-    this.#woken.set(group, woken);
+    const woken = this.#woken.getOrInsertComputed(group, () => new Set<number>());
     for (const offset of offsets) {
       woken.add(offset);
     }

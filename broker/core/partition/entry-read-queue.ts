@@ -31,8 +31,7 @@ export class EntryReadQueue {
   }
 
   read<T>(group: number, read: EntryRead<T>): void {
-    const reads = this.#open.get(group) ?? [];
-    this.#open.set(group, reads);
+    const reads = this.#open.getOrInsert(group, []);
     reads.push({ ...read, found: new Map() } as OpenRead);
     if (reads.length === 1) {
       this.#ask(group, read.offsets);

@@ -330,9 +330,7 @@ export class LeaderContext implements DispatchContext {
 
   /** Records a replaced job for the next call of `runDeferredDrops`. */
   deferDrop(group: number, offset: number): void {
-    const offsets = this.#deferredDrops.get(group) ?? new Set<number>();
-    offsets.add(offset);
-    this.#deferredDrops.set(group, offsets);
+    this.#deferredDrops.getOrInsertComputed(group, () => new Set()).add(offset);
   }
 
   /** Drops the recorded jobs of all groups that are no longer blocked. */

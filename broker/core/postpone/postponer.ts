@@ -216,9 +216,7 @@ export class Postponer extends LeaderPart {
   }
 
   #keysOf(group: DeliveryGroup): KeyExpiryTimes {
-    const keys = this.#keys.get(group) ?? new KeyExpiryTimes(group);
-    this.#keys.set(group, keys);
-    return keys;
+    return this.#keys.getOrInsertComputed(group, () => new KeyExpiryTimes(group));
   }
 
   /**

@@ -269,11 +269,10 @@ const allMethods: readonly HTTPMethods[] = [
 function refuseOtherMethods(app: FastifyInstance): (app: FastifyInstance) => void {
   const methodsOf = new Map<string, Set<string>>();
   app.addHook('onRoute', ({ path, method }) => {
-    const methods = methodsOf.get(path) ?? new Set();
+    const methods = methodsOf.getOrInsert(path, new Set());
     for (const one of [method].flat()) {
       methods.add(one);
     }
-    methodsOf.set(path, methods);
   });
   return (late) => {
     for (const [url, methods] of [...methodsOf]) {

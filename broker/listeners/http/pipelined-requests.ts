@@ -162,8 +162,9 @@ export class PipelinedRequests {
   }
 
   #pipelineOf(socket: Socket): Pipeline {
-    const pipeline = this.#pipelines.get(socket) ?? new Pipeline(socket, this.#memory.uploads);
-    this.#pipelines.set(socket, pipeline);
-    return pipeline;
+    return this.#pipelines.getOrInsertComputed(
+      socket,
+      () => new Pipeline(socket, this.#memory.uploads),
+    );
   }
 }

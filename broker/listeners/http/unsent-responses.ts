@@ -45,12 +45,10 @@ export class UnsentResponses implements ResponseReader {
   }
 
   static of(budget: BlockingMemoryBudget, socket: Socket): UnsentResponses {
-    let responses = UnsentResponses.#bySocket.get(socket);
-    if (responses === undefined) {
-      responses = new UnsentResponses(budget, socket);
-      UnsentResponses.#bySocket.set(socket, responses);
-    }
-    return responses;
+    return UnsentResponses.#bySocket.getOrInsertComputed(
+      socket,
+      () => new UnsentResponses(budget, socket),
+    );
   }
 
   /** Counts a response with its real size, until it is `written`. */

@@ -2,13 +2,9 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
-import type { GroupPart } from '../../runtime/queries/partition-query-types.ts';
 import { type RuntimeRig, TestClock, withRuntime } from '../../runtime/test/with-runtime.ts';
 import { refusalOf } from '../../test/rig/refusal-of.ts';
-import { withNode } from '../../test/rig/with-node.ts';
 import type { MessageToSend } from '../messages/message-types.ts';
-import { NodeRouter } from '../node-router.ts';
-import { override } from '../test/override.ts';
 
 const ann = { user: 'ann', admin: false };
 const publisher: Actor = { ...ann, scope: { pattern: '*', rights: ['publish'] } };

@@ -115,15 +115,14 @@ export class GroupDefinitionLookup {
   }
 
   #view(record: GroupRecord): QueueDefinition {
-    if (!this.#views.has(record)) {
+    return this.#views.getOrInsertComputed(record, () => {
       const { webhook: _secret, ...shown } = record.options;
       const { name, id, createdAt, options } = groupView(
         this.#catalog.ports,
         { ...record, options: shown },
         [],
       );
-      this.#views.set(record, { name, id, createdAt, options });
-    }
-    return this.#views.get(record)!;
+      return { name, id, createdAt, options };
+    });
   }
 }

@@ -388,7 +388,7 @@ export class GroupMessageService implements GroupCalls {
     actions: readonly LeaseAction[],
     rules = { late: false },
   ): Promise<SettleResult[]> {
-    const batches = new Map<PartitionPort, { items: SettleItem[]; indexes: number[] }>();
+    const batches = new Map<PartitionPort, SettleBatch>();
     let count = 0;
     for (const [lease, action] of actions) {
       const token = parseLease(this.#leaseKey, lease);
@@ -396,11 +396,7 @@ export class GroupMessageService implements GroupCalls {
       // A lease that belongs to no partition of the group goes to the first one, which refuses it
       // as stale.
       const port = known ?? target.ports[0]!;
-      if (!batches.has(port)) {
-        batches.set(port, { items: [], indexes: [] });
-      }
-
-      const { items, indexes } = batches.get(port)!;
+      const { items, indexes } = batches.getOrInsertComputed(port, newBatch);
       items.push({ claim: known && token.claim, action });
       indexes.push(count);
       count += 1;
@@ -458,6 +454,14 @@ export class GroupMessageService implements GroupCalls {
 }
 
 type LeaseAction = readonly [lease: string, action: SettleAction];
+
+/** The actions for one partition, and their positions in the request. */
+interface SettleBatch {
+  readonly items: SettleItem[];
+  readonly indexes: number[];
+}
+
+const newBatch = (): SettleBatch => ({ items: [], indexes: [] });
 
 const plainAck: SettleAction = { kind: 'ack' };
 

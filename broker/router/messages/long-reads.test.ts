@@ -5,7 +5,6 @@ import { refusalOf } from '../../test/rig/refusal-of.ts';
 
 const ann = { user: 'ann', admin: false };
 const more = { contentType: 'text/plain', headers: [], key: '', dueAt: 0, sequence: undefined };
-const fromStart = { from: { offset: 0 }, order: 'oldest', filter: undefined } as const;
 
 async function sendJobs({ router }: RuntimeRig, from: number, until: number): Promise<void> {
   for (let sent = from; sent < until; sent += 500) {

@@ -94,7 +94,7 @@ export async function ownJobsFrom(
   }
   const from = await port.query({ type: 'endOfOlderJobs', group: queue, before });
   if (from === fromTheStart) {
-    queuesWithoutOlderJobs.set(user, (queuesWithoutOlderJobs.get(user) ?? new Set()).add(queue));
+    queuesWithoutOlderJobs.getOrInsert(user, new Set()).add(queue);
   }
   return from;
 }

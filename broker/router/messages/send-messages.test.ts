@@ -6,8 +6,6 @@ import type { PublishMessage } from '../../core/partition/input-and-effect-types
 import { NodeMemory } from '../../runtime/node-memory.ts';
 import { withRuntime } from '../../runtime/test/with-runtime.ts';
 import type { CatalogService } from '../catalog-service.ts';
-import { NodeRouter } from '../node-router.ts';
-import { override } from '../test/override.ts';
 import type { MessageToSend, SendResult } from './message-types.ts';
 import { producerOf, sendMessages } from './send-messages.ts';
 

@@ -42,9 +42,7 @@ function memoryOf({ leader }: QuerySource): LeaderMemory {
   if (leader === undefined) {
     throw new BrokerError('partition_unavailable');
   }
-  const memory = memories.get(leader) ?? new LeaderMemory();
-  memories.set(leader, memory);
-  return memory;
+  return memories.getOrInsertComputed(leader, () => new LeaderMemory());
 }
 
 export const endSearchOf = (source: QuerySource): MessageEndSearch => memoryOf(source).search;

@@ -19,10 +19,7 @@ const readMax = { letters: 2_000, bytes: 64 * 1024 * 1024 };
 const memories = new WeakMap<object, Map<number, number>>();
 
 function hashesOf({ leader, log }: QuerySource): Map<number, number> {
-  const hashes = (leader && memories.get(leader)) ?? new Map<number, number>();
-  if (leader !== undefined) {
-    memories.set(leader, hashes);
-  }
+  const hashes = leader ? memories.getOrInsert(leader, new Map()) : new Map<number, number>();
   let letters = 0;
   for (const group of log.state.groups.values()) {
     letters += group.dead.count;

@@ -54,10 +54,7 @@ class BlockHashes {
 const memories = new WeakMap<object, BlockHashes>();
 
 function hashesOf({ leader, log }: QuerySource): BlockHashes {
-  const hashes = (leader && memories.get(leader)) ?? new BlockHashes();
-  if (leader !== undefined) {
-    memories.set(leader, hashes);
-  }
+  const hashes = leader ? memories.getOrInsert(leader, new BlockHashes()) : new BlockHashes();
   hashes.forgetBelow(historyStartOf(log));
   return hashes;
 }

@@ -83,11 +83,10 @@ export class MessageEndWaiters {
   #add({ log }: QuerySource, wait: Wait, waiter: string | undefined): () => void {
     const ids = new Set(wait.messages.map(({ origin }) => origin.queue));
     for (const id of ids) {
-      const queue = this.#queues.get(id) ?? {
+      const queue = this.#queues.getOrInsertComputed(id, () => ({
         waits: new Set(),
         progress: progressOf(log.state.groups.get(id)),
-      };
-      this.#queues.set(id, queue);
+      }));
       queue.waits.add(wait);
     }
     if (waiter !== undefined) {

@@ -78,8 +78,5 @@ const memories = new WeakMap<object, PolledJobCache>();
 
 /** The polled jobs of a partition. Undefined on a follower. */
 export function polledJobCacheOf({ leader }: QuerySource): PolledJobCache | undefined {
-  if (leader !== undefined && !memories.has(leader)) {
-    memories.set(leader, new PolledJobCache());
-  }
-  return leader && memories.get(leader);
+  return leader && memories.getOrInsertComputed(leader, () => new PolledJobCache());
 }

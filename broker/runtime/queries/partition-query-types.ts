@@ -669,7 +669,7 @@ export interface QueryResults extends AddressQueryResults {
     /** The offset at which to continue. It equals `end` once all committed messages are read. */
     readonly next: number;
     readonly end: number;
-    readonly leaderEpoch: number;
+    readonly leaderEpoch?: number;
     /**
      * The topics whose retention dropped messages before they were read, and an upper bound of
      * their number.

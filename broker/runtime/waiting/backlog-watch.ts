@@ -84,10 +84,10 @@ export class BacklogWatch {
         return false;
       }
 
-      if (!responses.has(leader)) {
-        responses.set(leader, membership.calls.ask(leader, { type: 'emptyPartitions', group }));
-      }
-      const empty = await responses.get(leader)!.catch(() => []);
+      const response = responses.getOrInsertComputed(leader, () =>
+        membership.calls.ask(leader, { type: 'emptyPartitions', group }),
+      );
+      const empty = await response.catch(() => []);
       return (empty as number[]).includes(partition);
     };
   }

@@ -3,7 +3,6 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { NodeRouter } from '../../router/node-router.ts';
 import { calmCluster } from './scenarios/calm-cluster.ts';
-import type { SimulatedNode } from './simulated-node.ts';
 import { Simulation } from './simulation.ts';
 
 /**

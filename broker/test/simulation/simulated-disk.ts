@@ -278,8 +278,7 @@ export class SimulatedDisk {
   }
 
   #record(logs: Map<number, CommittedRow[]>, batch: AppendBatch): void {
-    const log = logs.get(batch.partition) ?? [];
-    logs.set(batch.partition, log);
+    const log = logs.getOrInsert(batch.partition, []);
     const rows = batch.entries.map((bytes, index) => ({
       offset: batch.baseOffset + index,
       leaderEpoch: batch.leaderEpoch,

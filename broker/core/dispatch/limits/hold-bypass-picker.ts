@@ -50,10 +50,9 @@ export class HoldBypassPicker {
       return keyCapacity(this.#limited, this.#context, key);
     }
 
-    if (!this.#ofKeys.has(key)) {
-      this.#ofKeys.set(key, takeFirst(this.#deliverable([hold]), this.#wanted));
-    }
-    return this.#ofKeys.get(key)!.length;
+    return this.#ofKeys.getOrInsertComputed(key, () =>
+      takeFirst(this.#deliverable([hold]), this.#wanted),
+    ).length;
   }
 
   /**

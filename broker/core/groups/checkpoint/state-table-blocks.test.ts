@@ -5,7 +5,7 @@ import { OneQueueLeader } from '../../partition/test/one-queue-leader.ts';
 import { DataPartitionState } from '../data-partition-state.ts';
 import { isStateTablePart } from './state-table-blocks.ts';
 
-function useSmallBlocks({ state: { stateTableBlocks } }: OneQueueLeader): void {
+function shrinkBlocks({ state: { stateTableBlocks } }: OneQueueLeader): void {
   stateTableBlocks.sizes = { splitFrom: 6, rowsMax: 4 };
 }
 
@@ -24,7 +24,7 @@ const writtenBlocks = ({ state }: OneQueueLeader) =>
 
 test('an ack writes no block of reminders, and a reminder that is due writes only its own', () => {
   const leader = withReminders();
-  useSmallBlocks(leader);
+  shrinkBlocks(leader);
   assert.is(writtenBlocks(leader).length, 10);
   leader.settle(leader.lease(1), { kind: 'ack' });
   assert.is(writtenBlocks(leader).length, 0);
@@ -39,7 +39,7 @@ test('a small set gets no blocks', () => {
 
 test('a part that an interrupted checkpoint has left behind is ignored and deleted', () => {
   const leader = withReminders();
-  useSmallBlocks(leader);
+  shrinkBlocks(leader);
   const parts = leader.state.takeDirtyParts().map(({ group, state }) => ({ group, state: state! }));
   const left = { ...parts.at(-1)!, group: parts.at(-1)!.group + 1 };
   const loaded = new DataPartitionState();
@@ -74,7 +74,7 @@ test('checkpoints with blocks give the state of a full replay, also after failed
   ];
   const purge = () => leader.ask({ type: 'purge', group: leader.group.id, scope: 'all', by: 'u' });
   for (let count = 1; count <= 400; count++) {
-    useSmallBlocks(leader);
+    shrinkBlocks(leader);
     steps[random.between(0, steps.length - 1)]!();
     if (count % 150 === 0) {
       purge();

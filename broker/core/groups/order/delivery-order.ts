@@ -278,10 +278,10 @@ export class DeliveryOrder {
   }
 
   laneOfRule(ruleId: number): DeliveryLane {
-    if (!this.#ruleLanes.has(ruleId)) {
-      this.#ruleLanes.set(ruleId, new DeliveryLane(this.#options, this.#chosen, this.#messageAt));
-    }
-    return this.#ruleLanes.get(ruleId)!;
+    return this.#ruleLanes.getOrInsertComputed(
+      ruleId,
+      () => new DeliveryLane(this.#options, this.#chosen, this.#messageAt),
+    );
   }
 
   /** Moves a message that was chosen from the lane of its rule into the main lane. */

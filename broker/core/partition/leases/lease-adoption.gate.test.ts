@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Entry, type IEntry, Outcome } from '../../../../proto/log/protobuf-types.ts';
+import { type IEntry, Outcome } from '../../../../proto/log/protobuf-types.ts';
 import type { Lease, LeaseGrant } from '../../dispatch/leases/lease.ts';
 import type { LeaseClaim } from '../../dispatch/leases/lease-token.ts';
 import type { SettleAction } from '../input-and-effect-types.ts';

@@ -58,7 +58,7 @@ export class UniqueIdGate {
       if (this.#isUndecided(queue, item.message, holder?.offset)) {
         isOpen = false;
       } else if (holder && isStoppedBy(item, holder)) {
-        rivals.set(queue, (rivals.get(queue) ?? new Set<number>()).add(holder.offset));
+        rivals.getOrInsertComputed(queue, () => new Set()).add(holder.offset);
       }
     }
     for (const [queue, offsets] of rivals) {

@@ -15,7 +15,6 @@ import {
   WorkerList,
 } from '../../../../proto/http/queues.ts';
 import { limits } from '../../../../proto/limits.ts';
-import type { GroupCalls } from '../../../router/groups/group-types.ts';
 import { browsePageJson, finishedPageJson } from '../bodies/message-json.ts';
 import { withInstants } from '../bodies/timestamps.ts';
 import { MessageId, routeDefiner } from '../define-route.ts';

@@ -69,10 +69,9 @@ export const monitoringRoutes = [
     token: 'none',
     responses: { 200: { description: 'OpenAPI 3.1', schema: OpenApi } },
     handle: (_edge, { server }) => {
-      if (!documents.has(server)) {
-        documents.set(server, Buffer.from(JSON.stringify(server.swagger())));
-      }
-      return documents.get(server);
+      return documents.getOrInsertComputed(server, () =>
+        Buffer.from(JSON.stringify(server.swagger())),
+      );
     },
   }),
 ];

@@ -33,8 +33,7 @@ export class CommittedHistory {
    * snapshot omitted them.
    */
   reached(node: string, partition: number, from: number, until: number, disk: SimulatedDisk): void {
-    const log = this.#logs.get(partition) ?? [];
-    this.#logs.set(partition, log);
+    const log = this.#logs.getOrInsert(partition, []);
     const found = disk.log(partition);
     const added: CommittedRow[] = [];
     for (let offset = from; offset < until; offset++) {

@@ -624,8 +624,7 @@ export class Ledger extends SendLedger {
       return;
     }
     const [, offset] = positionOf(id);
-    const earlier = this.#firstDeliveries.get(queue) ?? [];
-    this.#firstDeliveries.set(queue, earlier);
+    const earlier = this.#firstDeliveries.getOrInsert(queue, []);
     const ahead = earlier.find((one) => one.respondedAt < askedAt && one.offset > offset);
     if (ahead !== undefined) {
       this.report('out of order', `${offset} of ${queue.name} comes after ${ahead.offset}`);

@@ -278,11 +278,10 @@ export class ClusterScenario implements ScenarioWorld {
 
   #client(name: string | undefined): ScenarioClient {
     const trace = (line: string) => this.trace.push(line);
-    const client =
-      this.#clients.get(name!) ??
-      new ScenarioClient(name!, { simulation: this.#built, composed: this.#composed, trace });
-    this.#clients.set(name!, client);
-    return client;
+    return this.#clients.getOrInsertComputed(
+      name!,
+      () => new ScenarioClient(name!, { simulation: this.#built, composed: this.#composed, trace }),
+    );
   }
 
   async #watched(run: Run, given: string[]): Promise<void> {

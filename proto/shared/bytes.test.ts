@@ -39,6 +39,19 @@ test('text and bytes convert the same with and without Buffer', async () => {
   );
 });
 
+test('a byte order mark at the start of a payload is kept', () => {
+  assert.is(withBuffer.decodeUtf8(Buffer.from('\ufeffa')), '\ufeffa');
+});
+
+test('base64 is read as Buffer reads it: in either alphabet, with line breaks, or cut off', async () => {
+  const digits = fc.string({ unit: fc.constantFrom(...'Ae9+/-_\r\n') });
+  await fc.assert(
+    fc.property(digits, fc.constantFrom('', '=', '==\n'), (text, padding) => {
+      assert.equal(withBuffer.decodeBase64(text + padding), Buffer.from(text + padding, 'base64'));
+    }),
+  );
+});
+
 test('random ids differ, and have 22 characters that are safe in a URL', () => {
   const ids = new Set(Array.from({ length: 100 }, withBuffer.randomId));
   assert.is(ids.size, 100);

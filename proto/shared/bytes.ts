@@ -1,7 +1,4 @@
-/**
- * Conversions between text and bytes for code that also runs in browsers. They use `Buffer` where
- * it exists, because it is several times as fast as the web's functions for short texts.
- */
+/** Conversions between text and bytes for code that also runs in browsers. */
 
 import { sumOf } from './sum.ts';
 
@@ -9,54 +6,51 @@ const native: typeof Buffer | undefined = globalThis.Buffer;
 const encoder = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 
-function asBuffer(bytes: Uint8Array): Buffer | undefined {
-  return native?.isBuffer(bytes)
-    ? bytes
-    : native?.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-}
+/**
+ * Gives new bytes the type that a socket's payloads have. A program on Node then gets a `Buffer`,
+ * however its message arrived.
+ */
+const asPayload = (bytes: Uint8Array): Uint8Array =>
+  native?.from(bytes.buffer, bytes.byteOffset, bytes.byteLength) ?? bytes;
 
-export const encodeUtf8 = (text: string): Uint8Array => native?.from(text) ?? encoder.encode(text);
+export const encodeUtf8 = (text: string): Uint8Array => asPayload(encoder.encode(text));
 
-/** Reads the bytes from `start` to `end` (exclusive) as UTF-8. Invalid bytes become U+FFFD. */
-export function decodeUtf8(bytes: Uint8Array, start?: number, end?: number): string {
-  return (
-    asBuffer(bytes)?.toString('utf8', start, end) ?? decoder.decode(bytes.subarray(start, end))
-  );
-}
+/**
+ * Reads the bytes from `start` to `end` (exclusive) as UTF-8. Invalid bytes become U+FFFD, and a
+ * byte order mark is kept.
+ */
+export const decodeUtf8 = (bytes: Uint8Array, start?: number, end?: number): string =>
+  decoder.decode(bytes.subarray(start, end));
 
-/** The number of bytes of a text in UTF-8. */
+/**
+ * The number of bytes of a text in UTF-8. Each send needs several, and the web can only encode the
+ * text, which takes 20 times as long.
+ */
 export const utf8Length = (text: string): number =>
   native?.byteLength(text) ?? encoder.encode(text).length;
 
-export function encodeBase64({ buffer, byteOffset, byteLength }: ArrayBufferView): string {
-  if (native !== undefined) {
-    return native.from(buffer, byteOffset, byteLength).toString('base64');
-  }
-  return btoa(
-    Array.from(new Uint8Array(buffer, byteOffset, byteLength), (byte) =>
-      String.fromCharCode(byte),
-    ).join(''),
-  );
-}
+export const encodeBase64 = ({ buffer, byteOffset, byteLength }: ArrayBufferView): string =>
+  new Uint8Array(buffer, byteOffset, byteLength).toBase64();
 
+/** Decodes base64 of either alphabet up to its padding, and skips other characters. */
 export function decodeBase64(text: string): Uint8Array {
-  return (
-    native?.from(text, 'base64') ?? Uint8Array.from(atob(text), (letter) => letter.charCodeAt(0))
-  );
+  const digits = text
+    .replace(/=.*|[^\w+/-]/gs, '')
+    .replaceAll('-', '+')
+    .replaceAll('_', '/');
+  // A single last digit holds no whole byte.
+  return asPayload(Uint8Array.fromBase64(digits.length % 4 === 1 ? digits.slice(0, -1) : digits));
 }
 
 /** Copies the chunks into one new array. */
 export function joinBytes(chunks: readonly Uint8Array[]): Uint8Array {
-  if (native !== undefined) {
-    return native.concat(chunks);
-  }
   const joined = new Uint8Array(sumOf(chunks, ({ length }) => length));
   let at = 0;
   for (const chunk of chunks) {
     joined.set(chunk, at);
     at += chunk.length;
   }
-  return joined;
+  return asPayload(joined);
 }
 
 /**
@@ -94,6 +88,6 @@ export function isAnyArrayBuffer(value: unknown): value is ArrayBufferLike {
 
 /** Returns 16 random bytes as 22 characters that are safe in a URL. */
 export function randomId(): string {
-  const text = encodeBase64(crypto.getRandomValues(new Uint8Array(16)));
-  return text.slice(0, 22).replaceAll('+', '-').replaceAll('/', '_');
+  const bytes = crypto.getRandomValues(new Uint8Array(16));
+  return bytes.toBase64({ alphabet: 'base64url', omitPadding: true });
 }

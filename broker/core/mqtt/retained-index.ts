@@ -156,9 +156,7 @@ class Block {
     if (rest.some((level) => level !== oneLevel && !this.addresses.includes(level))) {
       return undefined;
     }
-    const parts = rest.map((level) =>
-      level === oneLevel ? '[^/\\n]*' : level.replace(/[$(-.?[-^{-}]/g, '\\$&'),
-    );
+    const parts = rest.map((level) => (level === oneLevel ? '[^/\\n]*' : RegExp.escape(level)));
     return new RegExp(`^${parts.join('/')}${isOpen ? '(/|$)' : '$'}`, 'm');
   }
 

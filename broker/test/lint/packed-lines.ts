@@ -36,7 +36,7 @@ export function findPackedLines({ path, text }: Source): string[] {
 /** Whether a value reads a target that an earlier value replaces. */
 function isSwap(targets: readonly string[], values: readonly string[]): boolean {
   return targets.some((target, index) => {
-    const mention = new RegExp(`(?<![\\w.#])${target.replace(/\W/g, '\\$&')}(?!\\w)`);
+    const mention = new RegExp(`(?<![\\w.#])${RegExp.escape(target)}(?!\\w)`);
     return values.slice(index + 1).some((value) => mention.test(value));
   });
 }

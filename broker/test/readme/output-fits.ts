@@ -69,14 +69,12 @@ function linePattern(line: string, values: string[]): string {
   let end = 0;
   for (const match of line.matchAll(anyVarying)) {
     const [shown, printed = shown] = varying[match.slice(1).findIndex(Boolean)]!;
-    pattern += `${literal(line.slice(end, match.index))}(${printed})`;
+    pattern += `${RegExp.escape(line.slice(end, match.index))}(${printed})`;
     values.push(match[0]);
     end = match.index + match[0].length;
   }
-  return pattern + literal(line.slice(end));
+  return pattern + RegExp.escape(line.slice(end));
 }
-
-const literal = (text: string) => text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
 
 /**
  * Drops trailing white space, and notes about retries and moves: a command prints them only if a

@@ -26,10 +26,7 @@ export function underlineMatches(line: Line, search: string): Line {
   if (words.length === 0) {
     return line;
   }
-  const pattern = new RegExp(
-    `(${words.map((word) => word.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')).join('|')})`,
-    'i',
-  );
+  const pattern = new RegExp(`(${words.map(RegExp.escape).join('|')})`, 'i');
   return line.flatMap((each): TextSpan[] =>
     each.text.split(pattern).map((text, index) => ({ ...each, text, isMatch: index % 2 === 1 })),
   );

@@ -53,7 +53,10 @@ export const pointer = (...steps: string[]): string =>
 
 const toPattern = (template: string): RegExp =>
   new RegExp(
-    `^${template.replaceAll(/[.*+?^$()|[\]\\]/g, '\\$&').replaceAll(/\{[^}]+\}/g, '[^/]*')}$`,
+    `^${template
+      .split(/\{[^}]+\}/)
+      .map(RegExp.escape)
+      .join('[^/]*')}$`,
   );
 
 /**

@@ -8,14 +8,11 @@ const chainLengthMax = 10;
 
 /** The certificates in a PEM file. A file with a damaged one has none. */
 export function certificatesIn(file: Uint8Array | undefined): X509Certificate[] {
-  const text = fileTextOf(file ?? new Uint8Array());
-  const blocks = text.match(pemBlock) ?? [];
-  if (blocks.length !== text.match(pemStart)?.length) {
-    return [];
-  }
-
   try {
-    return blocks.map((block) => new X509Certificate(block));
+    const text = fileTextOf(file ?? new Uint8Array());
+    const blocks = text.match(pemBlock) ?? [];
+    const areAllWhole = blocks.length === text.match(pemStart)?.length;
+    return areAllWhole ? blocks.map((block) => new X509Certificate(block)) : [];
   } catch {
     return [];
   }

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { errorCatalogue } from '../../proto/error-catalogue.ts';
 import { adminPasswordVariable } from '../../proto/node-settings.ts';
 import { isPemText } from '../../proto/shared/text/pem-text.ts';
-import { exactFileTextOf, fileTextOf, notTextMessage } from '../../proto/shared/text/text-file.ts';
+import { exactFileTextOf, fileTextOf } from '../../proto/shared/text/text-file.ts';
 import { fitsPasswordLimits } from '../auth/password-hasher.ts';
 import type { PeerTls } from '../peers/peer-credentials.ts';
 import type { ClusterSettings } from './cluster-settings-types.ts';
@@ -71,15 +71,10 @@ const reasons: Readonly<Record<string, string>> = {
 
 /** Reads the file that an option names. @throws SettingError */
 function readSettingFile(option: string, file: string, decode = fileTextOf): string {
-  let text: string;
   try {
-    text = decode(readFileSync(file));
+    return decode(readFileSync(file));
   } catch (error) {
     const { code = '', message } = error as NodeJS.ErrnoException;
     throw new SettingError(`--${option} ${file}`, `${reasons[code] ?? message}.`);
   }
-  if (text.includes('\0')) {
-    throw new SettingError(`--${option} ${file}`, notTextMessage);
-  }
-  return text;
 }

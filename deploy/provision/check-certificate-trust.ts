@@ -20,7 +20,8 @@ export interface ClusterCredentials {
 
 export const replaceCaAdvice = 'To replace the CA, follow deploy/README.md#replace-the-ca.';
 
-const notPem = 'must be PEM, with whole certificates. Each BEGIN and END needs a line of its own.';
+const notPem =
+  'must be PEM in UTF-8, with whole certificates. Each BEGIN and END needs a line of its own.';
 
 /** Whether the running node's certificate, or its CA, has expired. No client can connect then. */
 export function hasExpiredCertificate({ loaded: { certificate, ca }, now }: Server): boolean {

@@ -30,13 +30,14 @@ export function readBytes(path: string, advice = ''): Buffer {
   }
 }
 
-/** Reads a text file, however an editor has saved it. @throws PreflightError */
+/** Reads a text file. @throws PreflightError */
 export function readText(path: string, advice?: string): string {
-  const text = fileTextOf(readBytes(path, advice));
-  if (text.includes('\0')) {
-    throw new PreflightError(`save ${path} as UTF-8.`);
+  const bytes = readBytes(path, advice);
+  try {
+    return fileTextOf(bytes);
+  } catch (error) {
+    throw new PreflightError(`${path}: ${(error as Error).message}.`);
   }
-  return text;
 }
 
 export const sha256 = (content: Uint8Array | string): string =>

@@ -11,7 +11,7 @@ import {
   withoutPercentSign,
 } from '../../proto/option-spec.ts';
 import { mapOptions, type OptionPatch, type OptionValue } from '../../proto/options.ts';
-import { fileTextOf, notTextMessage } from '../../proto/shared/text/text-file.ts';
+import { fileTextOf, NotTextError } from '../../proto/shared/text/text-file.ts';
 import {
   flagKey,
   optionLabel,
@@ -161,13 +161,13 @@ function readSecret(typed: string): string {
 
 function readSecretFile(file: string): string {
   try {
-    const text = fileTextOf(readFileSync(file));
-    if (text.includes('\0')) {
-      throw new Error(`${file}: ${notTextMessage}`);
-    }
-    return text;
+    return fileTextOf(readFileSync(file));
   } catch (error) {
-    throw new CommandError('usage', (error as Error).message);
+    const { message } = error as Error;
+    throw new CommandError(
+      'usage',
+      error instanceof NotTextError ? `${file}: ${message}.` : message,
+    );
   }
 }
 

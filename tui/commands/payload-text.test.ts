@@ -90,6 +90,17 @@ test('a program that works on messages gets the payload as it was sent', () =>
     assert.is(await readFile(file, 'utf8'), text);
   }));
 
+test('JSON in UTF-16 without a byte order mark is refused, unless --raw asks for its bytes', () =>
+  withCommands(async ({ run }) => {
+    await run('queue create q');
+    const json = Buffer.from('{"n":1}', 'utf16le');
+    for (const stdin of [json, Buffer.from(json).swap16()]) {
+      assert.match((await run('queue send q -', { stdin })).err, 'without a byte order mark');
+      await run('queue send q - --raw', { stdin });
+      assert.is((await run('queue receive q --raw --ack')).out, stdin.toString('latin1'));
+    }
+  }));
+
 test('a whole file that is not JSON keeps its encoding and its byte order mark', () =>
   withCommands(async ({ run }) => {
     await run('queue create q');

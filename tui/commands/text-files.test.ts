@@ -11,15 +11,14 @@ import { readCaCertificates } from '../client/contexts/context-store.ts';
 import { readFlags } from './flags-from-option-tables.ts';
 import { readSecret } from './serve/cluster-options.ts';
 
-/** A text in each encoding, with and without a byte order mark, and with each line end. */
+/** A text in UTF-8, in each encoding with a byte order mark, and with each line end. */
 function formsOf(text: string): Buffer[] {
-  const texts = ['\n', '\r\n', '\r'].flatMap((end) =>
-    ['', '\ufeff'].map((bom) => bom + text.replaceAll('\n', end)),
-  );
+  const texts = ['\n', '\r\n', '\r'].map((end) => text.replaceAll('\n', end));
   return texts.flatMap((one) => [
     Buffer.from(one),
-    Buffer.from(one, 'utf16le'),
-    Buffer.from(one, 'utf16le').swap16(),
+    Buffer.from(`\ufeff${one}`),
+    Buffer.from(`\ufeff${one}`, 'utf16le'),
+    Buffer.from(`\ufeff${one}`, 'utf16le').swap16(),
   ]);
 }
 
@@ -56,6 +55,26 @@ test("a password and a webhook's headers are read in each encoding and with each
     readFlags(groupOptions, { webhookHeader: [`@${file}`] }).webhookHeaders;
   await readsAs({ 'X-One': '1', 'X-Two': '2' }, 'X-One: 1\nX-Two: 2\n', headersIn);
 });
+
+test('a file that is not text is refused with its line and the cause', () =>
+  withTemporaryDirectory((directory) => {
+    const file = join(directory, 'file');
+    const text = 'first\r\ncontraseña\r\n';
+    const unmarked = /line 1 has a NUL byte, as in UTF-16 without a byte order mark; save/;
+    const refusals = [
+      [Buffer.from('only letters', 'utf16le'), unmarked],
+      [Buffer.from(text, 'utf16le').swap16(), unmarked],
+      [Buffer.from(text, 'latin1'), /line 2 is not valid UTF-8; save/],
+      [Buffer.from(`\ufeff${text}\ud800`, 'utf16le'), /line 3 is not valid UTF-16LE; save/],
+    ] as const;
+    for (const [bytes, message] of refusals) {
+      writeFileSync(file, bytes);
+      assert.throws(() => readSettingFiles({ adminPasswordFile: file }), message);
+      assert.throws(() => readFlags(groupOptions, { webhookHeader: [`@${file}`] }), message);
+      assert.throws(() => readCaCertificates(file), message);
+      assert.throws(() => readServerTls({ cert: file, key: file }), message);
+    }
+  }));
 
 test('a secret keeps its inner line ends, and the secret of a cluster keeps all its bytes', () =>
   withTemporaryDirectory(async (directory) => {

@@ -36,6 +36,7 @@ const belowScreen = [
 ];
 
 export const layers: readonly Layer[] = [
+  { at: ['proto/shared/text/text-file.ts'], ours: [], packages: ['@exodus/bytes'], node: false },
   { at: ['proto/'], ours: [], packages: ['typebox', 'protobufjs'], node: false },
   { at: ['broker/core/'], ours: ['proto/'], packages: [], node: false },
   {
@@ -394,12 +395,7 @@ export const layers: readonly Layer[] = [
   },
   { at: ['tui/screen/'], ours: belowScreen, packages: [], node: true },
   {
-    at: [
-      'tui/testing/',
-      'docs/tools/pictures/',
-      'tui/compile-cache.ts',
-      'tui/run-with-newer-node.ts',
-    ],
+    at: ['tui/testing/', 'docs/tools/pictures/', 'tui/compile-cache.ts'],
     ours: ['tui/commands/', 'tui/screen/', ...belowCommands],
     packages: [],
     node: true,

@@ -1,60 +1,58 @@
-// Reads text files as editors save them: UTF-8 or UTF-16, with or without a byte order mark, and
-// with any line end.
+// Reads text files as editors save them: UTF-8, or UTF-16 with a byte order mark, and with any line
+// end. The SDK's CommonJS build inlines this module's imports, so it imports none of our modules.
+import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js';
 
-type Encoding = 'utf-8' | 'utf-16le' | 'utf-16be';
+/** Bytes are not text. The message names the cause and the fix, and has no final period. */
+export class NotTextError extends Error {
+  override readonly name = 'NotTextError';
+}
 
-const printable = '[\\t\\n\\r -~]';
-const utf16 = {
-  'utf-16le': new RegExp(`^(?:\\xff\\xfe|(?:${printable}\\0){2})`),
-  'utf-16be': new RegExp(`^(?:\\xfe\\xff|(?:\\0${printable}){2})`),
-};
-/** Bytes at the start of a file that tell its encoding. */
-export const signatureBytes = 4;
-export const notTextMessage = 'This is neither UTF-8 nor UTF-16. Save the file as UTF-8.';
-
-/**
- * Detects the encoding by the byte order mark, or by the zero bytes between the first letters of
- * UTF-16.
- */
-export function encodingOf(bytes: Uint8Array): Encoding {
-  const start = String.fromCharCode(...bytes.subarray(0, signatureBytes));
-  return (
-    (['utf-16le', 'utf-16be'] as const).find((encoding) => utf16[encoding].test(start)) ?? 'utf-8'
+/** The error for a NUL. UTF-16 without its mark is often valid UTF-8, with a NUL for each letter. */
+export const nulError = (line: number): NotTextError =>
+  new NotTextError(
+    `line ${line} has a NUL byte, as in UTF-16 without a byte order mark; save the text as UTF-8`,
   );
-}
 
-function decodeStrictly(bytes: Uint8Array): string | undefined {
+/** The encoding that the byte order mark names. Text without a mark is UTF-8. */
+export const encodingOf = (bytes: Uint8Array) => getBOMEncoding(bytes) ?? 'utf-8';
+
+/**
+ * The text of a file with its own line ends, which may belong to a secret.
+ * @throws NotTextError
+ */
+export function exactFileTextOf(bytes: Uint8Array): string {
+  let text: string;
   try {
-    return new TextDecoder(encodingOf(bytes), { fatal: true }).decode(bytes);
+    text = new TextDecoder(encodingOf(bytes), { fatal: true }).decode(bytes);
   } catch {
-    return undefined;
+    throw errorOf(bytes);
   }
-}
-
-/** The text of a file in UTF-16. Undefined for any other file. */
-export function utf16TextOf(bytes: Uint8Array): string | undefined {
-  const text = encodingOf(bytes) === 'utf-8' ? undefined : decodeStrictly(bytes);
-  // biome-ignore lint/suspicious/noControlCharactersInRegex: these are what tells text from other bytes
-  return /[\0-\x08\x0e-\x1f]/.test(text ?? '') ? undefined : text;
+  if (text.includes('\0')) {
+    throw errorOf(bytes);
+  }
+  return text;
 }
 
 /**
- * The text of a file with its own line ends, which may belong to a secret. An invalid byte becomes
- * U+FFFD.
+ * The text of a file, with a line feed for each line end.
+ * @throws NotTextError
  */
-export const exactFileTextOf = (bytes: Uint8Array): string =>
-  utf16TextOf(bytes) ?? new TextDecoder().decode(bytes);
-
-/** The text of a file, with a line feed for each line end. An invalid byte becomes U+FFFD. */
 export const fileTextOf = (bytes: Uint8Array): string =>
   exactFileTextOf(bytes).replace(/\r\n?/g, '\n');
 
-/** The number of the first line that is not text. 0 if the whole file is text. */
-export function invalidLineOf(bytes: Uint8Array): number {
-  const invalid = decodeStrictly(bytes) === undefined ? /[\0\ufffd]/ : /\0/;
-  return lineMatching(fileTextOf(bytes), invalid);
+/** Finds the first line that is not text. */
+function errorOf(bytes: Uint8Array): NotTextError {
+  const encoding = encodingOf(bytes);
+  const text = new TextDecoder(encoding).decode(bytes);
+  if (text.includes('\0')) {
+    return nulError(lineMatching(text, /\0/));
+  }
+  const line = lineMatching(text, /\ufffd/);
+  return new NotTextError(
+    `line ${line} is not valid ${encoding.toUpperCase()}; save the text as UTF-8`,
+  );
 }
 
 /** The number of the first line that matches, or 0. */
 export const lineMatching = (text: string, pattern: RegExp): number =>
-  text.split('\n').findIndex((line) => pattern.test(line)) + 1;
+  text.split(/\r\n?|\n/).findIndex((line) => pattern.test(line)) + 1;

@@ -9,7 +9,7 @@ import {
   isPemText,
   withoutPemText,
 } from '../../../proto/shared/text/pem-text.ts';
-import { fileTextOf } from '../../../proto/shared/text/text-file.ts';
+import { fileTextOf, NotTextError } from '../../../proto/shared/text/text-file.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import type { LearnedNodes } from '../nodes/node-list.ts';
 import { type ContextMark, contextMarkOf, isContextMark } from './context-safeguards.ts';
@@ -78,7 +78,9 @@ export class ContextStore {
    * @throws ChasquiError `invalid_request` when the file is damaged.
    */
   async read(): Promise<SavedContexts> {
-    const text = await readFileIfExists(this.file);
+    const text = await readFileIfExists(this.file, fileTextOf).catch((error) => {
+      throw error instanceof NotTextError ? damaged(this.file, error.message) : error;
+    });
     return text === undefined ? { contexts: {} } : parseContexts(text, this.file);
   }
 
@@ -243,13 +245,19 @@ export function readCaCertificates(setting: string): string {
 function readCertificateFile(name: string): string {
   // No shell expands the `~` of `--ca=~/ca.pem`, or of a form.
   const bytes = readFileSync(name.startsWith('~/') ? join(homedir(), name.slice(1)) : name);
+  if (isDer(bytes)) {
+    return new X509Certificate(bytes).toString();
+  }
   const text = fileTextOf(bytes);
-  return isPemText(text) ? (certificatesOf(text) ?? text) : new X509Certificate(bytes).toString();
+  return certificatesOf(text) ?? text;
 }
+
+/** A certificate in DER begins as a long sequence of ASN.1. No text begins with these bytes. */
+const isDer = ([tag, length = 0]: Buffer): boolean => tag === 0x30 && (length & 0xc0) === 0x80;
 
 function problemOf(setting: string, cause: unknown): string {
   const { code, path = setting, syscall, message } = cause as NodeJS.ErrnoException;
-  if (syscall === undefined) {
+  if (syscall === undefined && !(cause instanceof NotTextError)) {
     return isPemText(setting)
       ? brokenPemText
       : 'it holds no whole certificate (-----BEGIN CERTIFICATE-----)';

@@ -1,7 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { link, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { fileTextOf } from '../../../proto/shared/text/text-file.ts';
 
 const pollMs = 25;
 
@@ -103,10 +102,13 @@ export function isProcessAlive(pid: number): boolean {
   }
 }
 
-/** Reads a text file. Returns undefined if it does not exist. */
-export async function readFileIfExists(path: string): Promise<string | undefined> {
+/** Reads a file, by default as the UTF-8 that we wrote. Returns undefined if it does not exist. */
+export async function readFileIfExists(
+  path: string,
+  decode: (bytes: Buffer) => string = String,
+): Promise<string | undefined> {
   try {
-    return fileTextOf(await readFile(path));
+    return decode(await readFile(path));
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') {
       return undefined;

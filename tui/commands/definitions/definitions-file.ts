@@ -11,14 +11,8 @@ import {
   visit,
   type YAMLError,
 } from 'yaml';
-import { importFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { escapeForTerminal } from '../../../proto/shared/text/json/escape-for-terminal.ts';
-import {
-  fileTextOf,
-  invalidLineOf,
-  lineMatching,
-  notTextMessage,
-} from '../../../proto/shared/text/text-file.ts';
+import { fileTextOf, lineMatching } from '../../../proto/shared/text/text-file.ts';
 import type { DefinitionSet, Issue } from '../../client/client.ts';
 import { checkDefinitions, fieldsOf, isMapping } from '../../client/internal.ts';
 import { sizeText } from '../../text/number-text.ts';
@@ -74,30 +68,19 @@ export async function readDefinitionsFile(
   }
 }
 
-/**
- * Converts Mosquitto's files. @throws CommandError `forbidden`, `upgrade_needed` if the import
- * could only fail
- */
+/** Converts Mosquitto's files. @throws CommandError `forbidden` if the import could only fail */
 async function convertMosquitto(
   files: MosquittoFiles,
   { client, call }: CommandContext,
 ): Promise<DefinitionsConverter> {
   const broker = await (await client()).definitions.export(call);
-  if (files.settings === undefined) {
-    return fromMosquitto(files, broker);
-  }
-  if (broker.users === undefined) {
+  if (files.settings !== undefined && broker.users === undefined) {
     throw new CommandError(
       'forbidden',
       'Only an admin can import mosquitto.conf. Log in as one: a token is not enough.',
     );
   }
-  const { featureLevel = 0 } = await (await client()).cluster(call);
-  if (featureLevel >= importFeatureLevel) {
-    return fromMosquitto(files, broker);
-  }
-  const sentence = `Importing mosquitto.conf needs feature level ${importFeatureLevel}. Upgrade every node.`;
-  throw new CommandError('upgrade_needed', sentence);
+  return fromMosquitto(files, broker);
 }
 
 /**
@@ -201,11 +184,11 @@ async function readText(name: string, stream: AsyncIterable<Buffer | string>): P
   const tooLarge = () =>
     invalidFileError(name, `The file is larger than ${sizeText(fileBytesMax)}. Split it.`);
   const bytes = await readAtMost(stream, fileBytesMax, tooLarge);
-  const line = invalidLineOf(bytes);
-  if (line > 0) {
-    throw invalidFileError(`${name}:${line}`, notTextMessage);
+  try {
+    return fileTextOf(bytes);
+  } catch (error) {
+    throw invalidFileError(name, `${(error as Error).message}.`);
   }
-  return fileTextOf(bytes);
 }
 
 /** Parses YAML, of which JSON is a subset. */

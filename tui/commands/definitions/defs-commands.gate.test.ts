@@ -286,10 +286,7 @@ test('a mistake is reported with its file, line and cause', async () => {
       `${schedule}everyMs: 1h\n    message:\n      payload: 12345678901234567891`,
       'stdin:6: payload must be JSON with',
     ],
-    [
-      Buffer.from(`${queue}description: Perú`, 'latin1'),
-      'stdin:3: This is neither UTF-8 nor UTF-16',
-    ],
+    [Buffer.from(`${queue}description: Perú`, 'latin1'), 'stdin: line 3 is not valid UTF-8'],
   ];
   for (const [stdin, expected] of mistakes) {
     const { exitCode, err } = await run('defs apply -', { stdin });

@@ -1,13 +1,13 @@
 import { randomUUID } from 'node:crypto';
 import { messageOptions } from '../../../proto/options.ts';
 import { isJsonContent } from '../../../proto/shared/text/json/json-scan.ts';
+import { exactFileTextOf } from '../../../proto/shared/text/text-file.ts';
 import type { Receipt, Refused } from '../../client/client.ts';
 import { durationText } from '../../text/number-text.ts';
 import type { CommandContext } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { readFlags } from '../flags-from-option-tables.ts';
 import type { ValuesOf } from '../option.ts';
-import { decodeText } from '../parse/convert-to-utf8.ts';
 import {
   looksLikeBrokenJson,
   type OutgoingPayload,
@@ -103,7 +103,7 @@ function refuseBesideSaved(
 
 /**
  * Reads one payload from an argument, a file or stdin, and detects its content type. A JSON file
- * with a byte order mark or in UTF-16 is converted. Other files keep their bytes.
+ * with a byte order mark is converted to plain UTF-8. Other files keep their bytes.
  */
 export async function readGivenPayload(
   context: CommandContext,
@@ -116,7 +116,7 @@ export async function readGivenPayload(
     return outgoingPayload(bytes, options);
   }
   const mayBeJson = !raw && (contentType === undefined || isJsonContent(contentType));
-  const decoded = mayBeJson ? decodeText(bytes) : bytes;
+  const decoded = mayBeJson ? asUtf8(bytes) : bytes;
   const payload = outgoingPayload(decoded, options);
   const hint = 'lines' in options ? ' --lines sends each line as a message.' : '';
   if (looksLikeBrokenJson(decoded, payload, options)) {
@@ -124,9 +124,34 @@ export async function readGivenPayload(
       `The payload begins like JSON but is not valid JSON, so it is sent as text.${hint}`,
     );
   }
-  return decoded === bytes || isJsonContent(payload.contentType)
+  return decoded.equals(bytes) || isJsonContent(payload.contentType)
     ? payload
     : outgoingPayload(bytes, options);
+}
+
+/**
+ * The text of a file in UTF-8, or its bytes if it is not text.
+ * @throws CommandError `usage` for JSON that would arrive garbled
+ */
+function asUtf8(bytes: Buffer): Buffer {
+  try {
+    return Buffer.from(exactFileTextOf(bytes));
+  } catch {
+    if (['utf-16le', 'utf-16be'].some((encoding) => isJsonDocumentIn(encoding, bytes))) {
+      throw usageError(
+        'The payload is JSON in UTF-16 without a byte order mark. Save it as UTF-8, or send its bytes with --raw.',
+      );
+    }
+    return bytes;
+  }
+}
+
+function isJsonDocumentIn(encoding: string, bytes: Buffer): boolean {
+  try {
+    return typeof JSON.parse(new TextDecoder(encoding, { fatal: true }).decode(bytes)) === 'object';
+  } catch {
+    return false;
+  }
 }
 
 function sourceOf(

@@ -5,7 +5,6 @@ import { PassThrough, Readable } from 'node:stream';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { CommandError } from '../command-error.ts';
-import { decodeText } from './convert-to-utf8.ts';
 import { type PayloadSource, readPayload, readPayloadLines } from './read-payload.ts';
 
 const none: PayloadSource = { argument: undefined, file: undefined, stdin: Readable.from([]) };
@@ -120,15 +119,8 @@ test('a line knows its number; one that is longer than a payload is the last tha
 
 test('a file is read as Windows saves it: with a byte order mark, and in UTF-16', async () => {
   const text = '{"n":1}\r\nGrüße 😀\r\n';
-  const utf16 = Buffer.from(text, 'utf16le');
   const withBom = Buffer.from(`\ufeff${text}`, 'utf16le');
-  const saved = [
-    Buffer.from(`\ufeff${text}`),
-    utf16,
-    withBom,
-    Buffer.from(utf16).swap16(),
-    Buffer.from(withBom).swap16(),
-  ];
+  const saved = [Buffer.from(`\ufeff${text}`), withBom, Buffer.from(withBom).swap16()];
   for (const [index, file] of saved.entries()) {
     for (const size of [1, 3, 1000]) {
       const pieces = Array.from({ length: Math.ceil(file.length / size) }, (_, n) =>
@@ -137,19 +129,26 @@ test('a file is read as Windows saves it: with a byte order mark, and in UTF-16'
       const read = await lines({ ...none, argument: '-', stdin: stdin(...pieces) });
       assert.equal(read, ['{"n":1}', 'Grüße 😀'], `${index}, ${size} bytes at a time`);
     }
-    assert.is(decodeText(file).toString(), text, `${index} as a whole`);
   }
 });
 
-test('bytes that only begin like UTF-16 stay as they are, and are refused as lines', async () => {
-  const bytes = Buffer.from([0xff, 0xfe, 0x00, 0xd8, 0x41, 0x00, 0x0a]);
-  assert.equal(decodeText(bytes), bytes);
-  try {
-    await lines({ ...none, argument: '-', stdin: stdin(bytes) });
-    assert.unreachable();
-  } catch (error) {
-    assert.match((error as Error).message, /UTF-16/);
+test('broken UTF-16, and UTF-16 without a byte order mark, are refused as lines', async () => {
+  const unmarked = Buffer.from('1\n2\n', 'utf16le');
+  const refusals = [
+    [Buffer.from([0xff, 0xfe, 0x00, 0xd8, 0x41, 0x00, 0x0a]), 'begins as UTF-16LE'],
+    [unmarked, 'line 1 has a NUL byte, as in UTF-16 without a byte order mark'],
+    [Buffer.concat([Buffer.from('a\n\n'), unmarked]), 'line 3 has a NUL byte'],
+  ] as const;
+  for (const [bytes, message] of refusals) {
+    const read = lines({ ...none, argument: '-', stdin: stdin(bytes) });
+    assert.match(await read.then(String, (error) => error.message), message);
   }
+});
+
+test('a line that is not UTF-8 keeps its bytes', async () => {
+  const source = { ...none, argument: '-', stdin: stdin(Buffer.of(0xe9, 0x41, 0x0a)) };
+  const { value } = await readPayloadLines(source).next();
+  assert.equal(value?.[0]?.bytes, Buffer.of(0xe9, 0x41));
 });
 
 test('a short first line does not wait for the next', async () => {

@@ -1,8 +1,9 @@
 import { createReadStream } from 'node:fs';
 import { errorCatalogue } from '../../../proto/error-catalogue.ts';
 import { limits } from '../../../proto/limits.ts';
+import { nulError } from '../../../proto/shared/text/text-file.ts';
 import { CommandError, usageError } from '../command-error.ts';
-import { decodeTextStream, withoutBom } from './convert-to-utf8.ts';
+import { convertToUtf8, withoutBom } from './convert-to-utf8.ts';
 
 export interface PayloadSource {
   /** The payload itself, or `-` for stdin. */
@@ -63,8 +64,9 @@ export async function* readPayloadLines(
 ): AsyncGenerator<PayloadLine[], void, undefined> {
   let rest: Buffer = Buffer.alloc(0);
   let number = 0;
-  for await (const piece of decodeTextStream(open(source))) {
+  for await (const piece of convertToUtf8(open(source))) {
     const whole = rest.length === 0 ? piece : Buffer.concat([rest, piece]);
+    refuseNul(whole, number);
     const end = whole.lastIndexOf('\n') + 1;
     const { lines, count } = splitLines(whole.subarray(0, end), number);
     number += count;
@@ -86,6 +88,15 @@ export async function* readPayloadLines(
   const { lines } = splitLines(Buffer.concat([rest, Buffer.from('\n')]), number);
   if (lines.length > 0) {
     yield lines;
+  }
+}
+
+/** `before` is the number of earlier lines. @throws CommandError `usage` */
+function refuseNul(bytes: Buffer, before: number): void {
+  const at = bytes.indexOf(0);
+  if (at >= 0) {
+    const line = before + splitLines(bytes.subarray(0, at), before).count + 1;
+    throw usageError(`The input is not text: ${nulError(line).message}.`);
   }
 }
 

@@ -3,7 +3,7 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { parseEnv } from 'node:util';
 import { adminPasswordVariable } from '../../../proto/node-settings.ts';
-import { fileTextOf, invalidLineOf, notTextMessage } from '../../../proto/shared/text/text-file.ts';
+import { fileTextOf } from '../../../proto/shared/text/text-file.ts';
 import { configDirectory } from '../../client/internal.ts';
 import { usageError } from '../command-error.ts';
 import { parseEnvFile, type Setting } from './parse-env-file.ts';
@@ -158,9 +158,9 @@ function readText(path: string, isNamed: boolean): string | undefined {
   if (isNamed && bytes.length === 0 && statSync(path).isFile()) {
     throw usageError(`${path} is empty; for a node without settings write --config ${noFile}.`);
   }
-  const line = invalidLineOf(bytes);
-  if (line > 0) {
-    throw usageError(`${path}, line ${line}: ${notTextMessage}`);
+  try {
+    return fileTextOf(bytes);
+  } catch (error) {
+    throw usageError(`${path}: ${(error as Error).message}.`);
   }
-  return fileTextOf(bytes);
 }

@@ -90,10 +90,7 @@ test('a file from Windows is read, also in UTF-16, and one in Latin-1 is refused
   const { settings } = await printed(Buffer.from(text));
   assert.equal([settings.data[0], settings['log-level'][0]], ['/srv/b\u00fccher#2', 'warn']);
   assert.equal((await printed(Buffer.from(text, 'utf16le'))).settings.data[0], settings.data[0]);
-  assert.match(
-    (await printed(Buffer.from(text, 'latin1'))).err,
-    /FILE, line 1: This is neither UTF-8 nor UTF-16/,
-  );
+  assert.match((await printed(Buffer.from(text, 'latin1'))).err, /FILE: line 1 is not valid UTF-8/);
 });
 
 test('a comment after a path, or a "#" in a secret, is refused without showing the secret', async () => {

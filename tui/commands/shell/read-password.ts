@@ -100,5 +100,9 @@ async function readAll(stdin: AsyncIterable<Uint8Array | string>): Promise<strin
   const bytes = await readAtMost(stdin, bytesMax, () =>
     usageError('stdin holds more than a password.'),
   );
-  return fileTextOf(bytes);
+  try {
+    return fileTextOf(bytes);
+  } catch (error) {
+    throw usageError(`stdin: ${(error as Error).message}.`);
+  }
 }

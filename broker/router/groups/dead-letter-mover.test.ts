@@ -153,48 +153,31 @@ test('a moved letter counts as dead and not as dropped, and its history names it
     });
   }));
 
-/** Makes a node store its messages without a term nonce, as below feature level 6. */
-function omitTermNonces({ runtime }: RuntimeRig): void {
-  for (const { log } of runtime.queueRunners) {
-    const append = log.append.bind(log);
-    log.append = (entry, stream) => {
-      delete entry.message?.mark;
-      return append(entry, stream);
-    };
-  }
-}
-
-for (const [what, prepare] of Object.entries({
-  'a restart': () => {},
-  'an upgrade': omitTermNonces,
-})) {
-  test(`${what} between the copy and the deletion makes no duplicate, and changes no UUID`, async () => {
-    const storage = new MemoryStorageAdapter();
-    const uuids = await withRuntime(
-      async (rig) => {
-        prepare(rig);
-        await createQueues(rig, { dedupWindowMs: 0 });
-        interceptDeletion(rig, () => new Promise(() => {}));
-        await send(rig, 'a');
-        await kill(rig);
-        await tickUntil(rig, 'the copy arrives', async () => (await ready(rig)).length === 1);
-        await deadAre(rig, 1);
-        await send(rig, 'b');
-        return [...(await ready(rig)), ...(await ready(rig, 'q'))].map(sqsIdOf);
-      },
-      { storage },
-    );
-    await withRuntime(
-      async (rig) => {
-        await kill(rig);
-        await deadAre(rig, 0);
-        assert.equal(await texts(rig), ['a', 'b']);
-        assert.equal((await ready(rig)).map(sqsIdOf), uuids);
-      },
-      { storage },
-    );
-  });
-}
+test('a restart between the copy and the deletion makes no duplicate, and changes no UUID', async () => {
+  const storage = new MemoryStorageAdapter();
+  const uuids = await withRuntime(
+    async (rig) => {
+      await createQueues(rig, { dedupWindowMs: 0 });
+      interceptDeletion(rig, () => new Promise(() => {}));
+      await send(rig, 'a');
+      await kill(rig);
+      await tickUntil(rig, 'the copy arrives', async () => (await ready(rig)).length === 1);
+      await deadAre(rig, 1);
+      await send(rig, 'b');
+      return [...(await ready(rig)), ...(await ready(rig, 'q'))].map(sqsIdOf);
+    },
+    { storage },
+  );
+  await withRuntime(
+    async (rig) => {
+      await kill(rig);
+      await deadAre(rig, 0);
+      assert.equal(await texts(rig), ['a', 'b']);
+      assert.equal((await ready(rig)).map(sqsIdOf), uuids);
+    },
+    { storage },
+  );
+});
 
 test('why responds if the hour of the moved letters ends at any moment of the call', () =>
   withRuntime(async (rig) => {

@@ -16,6 +16,9 @@ execFileSync(process.execPath, ['node_modules/typescript/bin/tsc', ...options], 
   stdio: 'inherit',
 });
 writeFileSync('dist/cjs/package.json', '{ "type": "commonjs" }\n');
+execFileSync(process.execPath, ['deploy/build/inline-text-library.cjs', 'dist/cjs', 'cjs'], {
+  stdio: 'inherit',
+});
 
 // The test broker is found through `import.meta`, which CommonJS lacks. Unlike tsc, esbuild can
 // give it a value.

@@ -41,6 +41,12 @@ export async function packClient(work: string, file: string): Promise<void> {
     writeFile(join(directory, 'cjs', `${module}.js`), readCompiled(join(commonJs, `${module}.js`)));
   }
   for (const format of ['esm', 'cjs']) {
+    await runProgram(
+      process.execPath,
+      'deploy/build/inline-text-library.cjs',
+      join(directory, format),
+      format,
+    );
     for (const module of importedModules('.d.ts')) {
       writeFile(join(directory, format, `${module}.d.ts`), standaloneTypes(module));
     }
@@ -142,6 +148,6 @@ function clientManifest(): object {
         others.map(([entry, module]) => [entry.slice(2), [`cjs/${module}.d.ts`]]),
       ),
     },
-    dependencies: { undici: manifest.dependencies.undici },
+    dependencies: { undici: manifest.dependencies.undici, ws: manifest.dependencies.ws },
   };
 }

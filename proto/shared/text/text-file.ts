@@ -1,5 +1,5 @@
 // Reads text files as editors save them: UTF-8, or UTF-16 with a byte order mark, and with any line
-// end. The SDK's CommonJS build inlines this module's imports, so it imports none of our modules.
+// end. The SDK's builds inline this module's imports, so it must import none of our modules.
 import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js';
 
 /** Bytes are not text. The message names the cause and the fix, and has no final period. */

@@ -108,19 +108,19 @@ test('edits by hand are saved before they are replaced, and named without their 
 
 test('a held feature level stays, also against a higher one, and a new server holds it too', () =>
   withLaptop(async (laptop) => {
-    const hold = only('n2', addLine('CHASQUI_NODE_MAX_FEATURE_LEVEL = "10"'));
+    const hold = only('n2', addLine('CHASQUI_NODE_MAX_FEATURE_LEVEL = "11"'));
     await applyChanges(laptop.cluster(hold));
     assert.equal(laptop.changes, []);
 
     const fresh = only('n3', () => ({ settings: undefined, data: 'none', isReady: false }));
     const cluster = laptop.cluster((server) => ({ ...hold(server), ...fresh(server) }));
-    addSetting('CHASQUI_NODE_MAX_FEATURE_LEVEL=11');
+    addSetting('CHASQUI_NODE_MAX_FEATURE_LEVEL=12');
     await applyChanges(cluster);
 
     const levels = ['n1', 'n2', 'n3'].map((name) =>
       settingIn(laptop.written.get(name) ?? cluster.servers[1]!.settings, 'MAX_FEATURE_LEVEL'),
     );
-    assert.equal(levels, ['11', '10', '10']);
+    assert.equal(levels, ['12', '11', '11']);
     assert.not.ok(laptop.written.has('n2'));
   }));
 

@@ -3,11 +3,14 @@
 import { PreflightError } from './errors.ts';
 import { isSingle, type ServerCluster, zooKeeperIdOf } from './inspect-cluster.ts';
 import type { Server } from './inspect-server.ts';
+import { oldestRelease } from './release-versions.ts';
 import { firewallPath, installedStoreUrlOf, settingsPath, storeUrlOf } from './server-files.ts';
 import { refuseDuplicates, withoutLogin } from './server-list.ts';
 import { settingIn } from './settings-file.ts';
 
 const privateNetworks = /^(?:10|192\.168|172\.(?:1[6-9]|2\d|3[01]))\./;
+
+const tooOldText = `/opt/chasqui is older than release ${oldestRelease}. First run upgrade and finalize with the provision.sh of ${oldestRelease}.`;
 
 /**
  * Checks that the servers can run the listed broker, whatever data they have. @throws
@@ -40,6 +43,13 @@ export function checkServersAndData(cluster: ServerCluster): void {
   }
 }
 
+/** @throws PreflightError if this script does not manage the release of a server */
+export function checkReleases({ servers }: ServerCluster): void {
+  for (const server of servers) {
+    refuse(server, server.isReleaseTooOld ? tooOldText : undefined);
+  }
+}
+
 function refuse({ location, name }: Server, reason: string | undefined): void {
   if (reason !== undefined) {
     throw new PreflightError(`${location}: ${name}: ${reason}`);
@@ -64,7 +74,7 @@ function programProblem(cluster: ServerCluster, server: Server): string | undefi
     return 'the Debian package chasqui uses the same service and directories. Take a server without it.';
   }
   if (server.isReleaseTooOld) {
-    return '/opt/chasqui is older than release 0.7.0. Upgrade it by hand first, as docs/upgrading.md#steps shows.';
+    return tooOldText;
   }
   if (isSingle(cluster)) {
     return undefined;

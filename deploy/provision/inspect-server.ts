@@ -1,4 +1,5 @@
 import { PreflightError } from './errors.ts';
+import { isTooOld } from './release-versions.ts';
 import { RemoteCommandError, RemoteShell } from './remote-shell.ts';
 import type { ListedServer } from './server-list.ts';
 import { settingIn } from './settings-file.ts';
@@ -6,7 +7,7 @@ import { settingIn } from './settings-file.ts';
 /** A release of Chasqui in a directory of a server. */
 export interface Release {
   readonly version: string;
-  /** The checksum of its archive. Undefined if it was unpacked by hand, or by release 0.7.0. */
+  /** The checksum of its archive. Undefined if it was unpacked by hand. */
   readonly checksum: string | undefined;
 }
 
@@ -42,7 +43,7 @@ export interface Server extends ListedServer {
   readonly oldRelease: Release | undefined;
   /** A release that is unpacked, but not installed. */
   readonly stagedRelease: Release | undefined;
-  /** Whether the installed release is older than `provision.sh --servers`. */
+  /** Whether the installed release is older than `oldestRelease`, or names no version. */
   readonly isReleaseTooOld: boolean;
 
   /** The text of chasqui.env, with `passwordPlaceholder` for MariaDB's password. */
@@ -115,6 +116,7 @@ function readFacts(report: string): Omit<Server, keyof ListedServer | 'remote'> 
     return version === undefined ? undefined : { version, checksum: word(`${name}-checksum`) };
   };
 
+  const installed = release('installed');
   const checksums = [...(file('checksums') ?? '').matchAll(/^(\w+) +(.+)$/gm)];
   const settings = file('settings');
   const isMember = settingIn(settings, 'COORDINATOR')?.startsWith('zookeeper:');
@@ -131,10 +133,10 @@ function readFacts(report: string): Omit<Server, keyof ListedServer | 'remote'> 
     isRestoreUnfinished: facts.has('unfinished-restore'),
 
     freeBytes: Number(words('free-bytes').at(-1)),
-    release: release('installed'),
+    release: installed,
     oldRelease: release('old'),
     stagedRelease: release('staged'),
-    isReleaseTooOld: facts.has('program') && !facts.has('program-scripts'),
+    isReleaseTooOld: installed ? isTooOld(installed.version) : facts.has('program'),
 
     settings,
     areSettingsRecorded: facts.has('settings-recorded'),

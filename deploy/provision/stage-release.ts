@@ -2,7 +2,7 @@
 
 import { bytesText } from '../../tui/text/number-text.ts';
 import { ProvisionError } from './errors.ts';
-import { type Archive, ownArchive, ownVersion } from './find-install-archives.ts';
+import { type Archive, ownVersion } from './find-install-archives.ts';
 import type { Release, Server } from './inspect-server.ts';
 import { printForServer } from './terminal.ts';
 
@@ -14,22 +14,6 @@ export const oldDirectory = '/opt/chasqui.old';
 export const spareBytes = 320 * 1024 * 1024;
 /** The size of an unpacked release, rounded up. */
 const releaseBytes = 256 * 1024 * 1024;
-
-/** The first release whose `storage backup` and `storage restore` work on every store. */
-const firstWithAllBackups = '0.8.0';
-
-const compare = (one: string, other: string) => one.localeCompare(other, 'en', { numeric: true });
-
-/** Compares two versions. A pre-release such as 1.0.0-rc.1 is older than its release. */
-export function isOlder(version: string, than: string): boolean {
-  const [number = '', preRelease] = version.split('-');
-  const [otherNumber = '', otherPreRelease] = than.split('-');
-
-  if (number !== otherNumber) {
-    return compare(number, otherNumber) < 0;
-  }
-  return preRelease !== undefined && (otherPreRelease === undefined || compare(version, than) < 0);
-}
 
 export const isSameRelease = (one: Release | undefined, other: Release | undefined): boolean =>
   one?.version === other?.version && one?.checksum === other?.checksum;
@@ -72,28 +56,4 @@ export async function stageRelease(server: Server, archive: Archive): Promise<vo
     await unpackRelease(server, archive, stagedDirectory);
   }
   await server.remote.step('install_libraries', stagedDirectory);
-}
-
-/**
- * The path of a `chasqui` on the server that can back up and restore every store. If the installed
- * release cannot, the laptop's release is unpacked beside it. For a fresh server, call it after
- * `installServers`.
- */
-export async function prepareStorageTool(server: Server): Promise<string> {
-  const canBackUp = (release: Release | undefined) =>
-    release !== undefined && !isOlder(release.version, firstWithAllBackups);
-
-  if (server.release === undefined) {
-    // The server has just got the laptop's archive, which must not be left from an old release.
-    ownArchive(server);
-    return `${installedDirectory}/chasqui`;
-  }
-  if (canBackUp(server.release)) {
-    return `${installedDirectory}/chasqui`;
-  }
-
-  if (!canBackUp(server.stagedRelease)) {
-    await stageRelease(server, ownArchive(server));
-  }
-  return `${stagedDirectory}/chasqui`;
 }

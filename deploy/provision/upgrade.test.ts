@@ -4,8 +4,8 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { chasquiArchive } from './find-install-archives.ts';
 import type { Server } from './inspect-server.ts';
+import { isOlder } from './release-versions.ts';
 import { differencesBetween, heldLevelIn, withSetting } from './settings-file.ts';
-import { isOlder } from './stage-release.ts';
 import { errorOf, names, withLaptop, withServerDown } from './test/fake-servers.ts';
 import { finalize, rollBack, upgrade } from './upgrade.ts';
 
@@ -17,14 +17,14 @@ function buildArchive(version: string): void {
 
 /** The facts of a server whose level is held, and whose release is still the old one. */
 const held = ({ settings }: Server): Partial<Server> => ({
-  settings: withSetting(settings!, 'MAX_FEATURE_LEVEL', '10'),
+  settings: withSetting(settings!, 'MAX_FEATURE_LEVEL', '11'),
   oldSettings: settings,
-  oldLevel: 10,
+  oldLevel: 11,
 });
 
 const upgraded = (server: Server): Partial<Server> => ({
   ...held(server),
-  release: { version: '0.8.0', checksum: chasquiArchive(server).checksum },
+  release: { version: '0.10.0', checksum: chasquiArchive(server).checksum },
   oldRelease: server.release,
 });
 
@@ -33,7 +33,7 @@ const stepsLike = (steps: readonly string[], pattern: RegExp) =>
 
 test('an upgrade holds the level on every server before it stops the first node', () =>
   withLaptop(async (laptop) => {
-    buildArchive('0.8.0');
+    buildArchive('0.10.0');
 
     await upgrade(laptop.cluster());
 
@@ -46,13 +46,13 @@ test('an upgrade holds the level on every server before it stops the first node'
       ]),
       'n1 await_replicas 20',
     ]);
-    assert.equal([...laptop.written.values()].map(heldLevelIn), [10, 10, 10]);
+    assert.equal([...laptop.written.values()].map(heldLevelIn), [11, 11, 11]);
   }));
 
 test('an upgrade stops at a node that does not get ready, or exits later', async () => {
   for (const failing of [/n1 await chasqui node_listens/, /n2 await_replicas/]) {
     await withLaptop(async (laptop) => {
-      buildArchive('0.8.0');
+      buildArchive('0.10.0');
       laptop.failing = failing;
 
       assert.match(await errorOf(upgrade(laptop.cluster())), /stopped at n.*rollback/s);
@@ -63,7 +63,7 @@ test('an upgrade stops at a node that does not get ready, or exits later', async
 
 test('an upgrade that would fill a disk fails before it changes a node', () =>
   withLaptop(async (laptop) => {
-    buildArchive('0.8.0');
+    buildArchive('0.10.0');
     const cluster = laptop.cluster(({ name }) =>
       name === 'n2' ? { freeBytes: 500 * 2 ** 20 } : {},
     );
@@ -77,7 +77,7 @@ test('an upgrade that would fill a disk fails before it changes a node', () =>
 
 test('a second upgrade continues with the servers that lack the release', () =>
   withLaptop(async (laptop) => {
-    buildArchive('0.8.0');
+    buildArchive('0.10.0');
 
     await upgrade(laptop.cluster((server) => (server.name === 'n1' ? upgraded : held)(server)));
 
@@ -93,7 +93,7 @@ test('an interrupted upgrade goes on with the node that it has left stopped', as
     [upgraded, upgraded, ['n1 restart']],
   ] as const) {
     await withLaptop(async (laptop) => {
-      buildArchive('0.8.0');
+      buildArchive('0.10.0');
 
       await upgrade(
         laptop.cluster((one) => (one.name === 'n1' ? { ...first(one), ...stopped } : others(one))),
@@ -109,7 +109,7 @@ test('an interrupted rollback starts the node that it has left stopped, and stop
   withLaptop(async (laptop) => {
     const rolledBack = ({ name, settings }: Server) => ({
       oldSettings: settings,
-      oldLevel: 10,
+      oldLevel: 11,
       ...(name === 'n3' && stopped),
     });
 
@@ -148,22 +148,48 @@ test('an upgrade is refused with a stale archive, a newer server or an unhealthy
     const refusalOf = (edit: Partial<Server>) =>
       errorOf(upgrade(laptop.cluster(({ name }) => (name === 'n3' ? edit : {}))));
 
-    buildArchive('0.7.0');
-    assert.match(await refusalOf({}), 'has release 0.7.0, not 0.8.0');
+    buildArchive('0.9.0');
+    assert.match(await refusalOf({}), 'has release 0.9.0, not 0.10.0');
     writeFileSync('chasqui-linux-x64.tar.gz', 'cut off');
     assert.match(await refusalOf({}), 'is damaged');
 
-    buildArchive('0.8.0');
-    const release = { version: '0.10.0', checksum: undefined };
-    assert.match(await refusalOf({ release }), 'n3 runs release 0.10.0, which is newer');
+    buildArchive('0.10.0');
+    const release = { version: '0.11.0', checksum: undefined };
+    assert.match(await refusalOf({ release }), 'n3 runs release 0.11.0, which is newer');
     assert.match(await refusalOf({ isReady: false }), 'No node serves on n3');
     assert.match(await errorOf(upgrade(withServerDown(laptop.cluster(), 'n2'))), 'cannot use');
     assert.equal(laptop.steps, []);
   }));
 
+test('an upgrade holds at least the level that the new release needs', () =>
+  withLaptop(async (laptop) => {
+    buildArchive('0.10.0');
+    laptop.featureLevel = 10;
+
+    await upgrade(laptop.cluster());
+
+    assert.equal([...laptop.written.values()].map(heldLevelIn), [11, 11, 11]);
+    assert.ok(laptop.steps.includes('n1 keep_old_settings 11'));
+  }));
+
+test('an upgrade and a rollback name the step for a lower hold, and for a release before 0.9.0', () =>
+  withLaptop(async (laptop) => {
+    buildArchive('0.10.0');
+    const lowHold = laptop.cluster(({ settings }) => ({
+      settings: withSetting(settings!, 'MAX_FEATURE_LEVEL', '10'),
+    }));
+    const oldRelease = { version: '0.8.0', checksum: undefined };
+    const notFinal = laptop.cluster((server) => ({ ...held(server), oldRelease }));
+
+    assert.match(await errorOf(upgrade(lowHold)), /level at 10.* needs 11.* finalize/);
+    assert.match(await errorOf(upgrade(notFinal)), /from release 0.8.0 is not final.* finalize/);
+    assert.match(await errorOf(rollBack(notFinal)), 'rollback with the provision.sh of 0.9.0');
+    assert.equal(laptop.steps, []);
+  }));
+
 test('a rollback begins with the unhealthy node, and ends each hold after its release is gone', () =>
   withLaptop(async (laptop) => {
-    buildArchive('0.8.0');
+    buildArchive('0.10.0');
 
     await rollBack(laptop.cluster((one) => ({ ...upgraded(one), isReady: one.name !== 'n3' })));
 
@@ -177,7 +203,7 @@ test('a rollback begins with the unhealthy node, and ends each hold after its re
 
 test('a rollback brings the old settings back, with the addresses of today', () =>
   withLaptop(async (laptop) => {
-    buildArchive('0.8.0');
+    buildArchive('0.10.0');
     const old = laptop.cluster().servers[0]!.settings!;
     const changed = (server: Server) => {
       const facts = upgraded(server);
@@ -194,17 +220,17 @@ test('a rollback brings the old settings back, with the addresses of today', () 
 
 test('a rollback is refused without an upgrade, and once the level has risen', () =>
   withLaptop(async (laptop) => {
-    buildArchive('0.8.0');
+    buildArchive('0.10.0');
     assert.match(await errorOf(rollBack(laptop.cluster())), 'There is no upgrade to undo');
 
-    laptop.featureLevel = 11;
-    assert.match(await errorOf(rollBack(laptop.cluster(upgraded))), 'was not held at 10');
+    laptop.featureLevel = 12;
+    assert.match(await errorOf(rollBack(laptop.cluster(upgraded))), 'was not held at 11');
     assert.equal(laptop.changes, []);
   }));
 
 test('finalize ends the way back on every server before it ends the first hold', () =>
   withLaptop(async (laptop) => {
-    buildArchive('0.8.0');
+    buildArchive('0.10.0');
 
     await finalize(laptop.cluster(upgraded), true);
 
@@ -217,12 +243,12 @@ test('finalize ends the way back on every server before it ends the first hold',
 
 test('finalize is refused for half an upgrade, and while the laptop holds the level', () =>
   withLaptop(async (laptop) => {
-    buildArchive('0.8.0');
+    buildArchive('0.10.0');
     const half = laptop.cluster((server) => (server.name === 'n1' ? upgraded : held)(server));
-    assert.match(await errorOf(finalize(half, true)), 'n1 runs 0.8.0, n2 runs 0.7.0');
+    assert.match(await errorOf(finalize(half, true)), 'n1 runs 0.10.0, n2 runs 0.9.0');
 
     const whole = laptop.cluster(upgraded);
-    appendFileSync('deploy/chasqui.env', 'CHASQUI_NODE_MAX_FEATURE_LEVEL=10\n');
+    appendFileSync('deploy/chasqui.env', 'CHASQUI_NODE_MAX_FEATURE_LEVEL=11\n');
     assert.match(await errorOf(finalize(whole, true)), 'first remove CHASQUI_NODE_MAX_FEATURE');
     assert.equal(laptop.changes, []);
   }));

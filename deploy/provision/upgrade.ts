@@ -5,6 +5,7 @@
 // release, with the unit, and its old settings. A rollback puts them back, and `finalize` deletes
 // them before it ends the hold. Each command continues where an interrupted run has stopped.
 import { setTimeout as sleep } from 'node:timers/promises';
+import { minFeatureLevel } from '../../proto/log/feature-level.ts';
 import { hasExpiredCertificate, servesClients } from './check-certificate-trust.ts';
 import { checkServersAndData } from './check-servers.ts';
 import { PreflightError, ProvisionError } from './errors.ts';
@@ -17,6 +18,7 @@ import {
   putSettings,
   replaceSettings,
 } from './install-on-server.ts';
+import { isOlder, isTooOld, oldestRelease } from './release-versions.ts';
 import { base64 } from './remote-shell.ts';
 import { recordStarted } from './report-stopped-services.ts';
 import {
@@ -41,7 +43,6 @@ import {
 } from './settings-file.ts';
 import {
   installedDirectory,
-  isOlder,
   isSameRelease,
   oldDirectory,
   requireReleaseSpace,
@@ -80,6 +81,8 @@ export async function upgrade(cluster: ServerCluster): Promise<void> {
       `${newer.name} runs release ${newer.release!.version}, which is newer than ${ownVersion()}. To go back, use the command rollback.`,
     );
   }
+
+  requireEarlierUpgradeFinal(cluster);
 
   const archives = new Map(servers.map((server) => [server, ownArchive(server)]));
   const outdated = servers.filter((one) => one.release!.checksum !== archives.get(one)!.checksum);
@@ -177,7 +180,35 @@ export async function finalize(cluster: ServerCluster, isYes: boolean): Promise<
   );
 }
 
+/** The release before `oldestRelease` to which a rollback would go back, if there is one. */
+const tooOldWayBack = ({ servers }: ServerCluster): string | undefined =>
+  servers.flatMap(({ oldRelease }) => oldRelease?.version ?? []).find(isTooOld);
+
+/** A new node refuses a hold below the minimum level, and peers of a release that is too old. */
+function requireEarlierUpgradeFinal(cluster: ServerCluster): void {
+  const oldVersion = tooOldWayBack(cluster);
+  if (oldVersion !== undefined) {
+    throw new PreflightError(
+      `The upgrade from release ${oldVersion} is not final. First run the command finalize.`,
+    );
+  }
+
+  const heldLevel = heldLevelOf(cluster);
+  if (heldLevel !== undefined && heldLevel < minFeatureLevel) {
+    throw new PreflightError(
+      `The servers hold the feature level at ${heldLevel}, and release ${ownVersion()} needs ${minFeatureLevel}. First run the command finalize.`,
+    );
+  }
+}
+
 async function requireWayBack(cluster: ServerCluster): Promise<void> {
+  const oldVersion = tooOldWayBack(cluster);
+  if (oldVersion !== undefined) {
+    throw new PreflightError(
+      `To go back to release ${oldVersion}, run rollback with the provision.sh of ${oldestRelease}.`,
+    );
+  }
+
   const oldLevel = lowestLevel(cluster.servers.map((server) => server.oldLevel));
   if (oldLevel === undefined) {
     throw new PreflightError(`There is no upgrade to undo, or it is final. ${restoring}`);
@@ -225,13 +256,15 @@ const withAdvice = (advice: string) => (error: unknown) => {
 
 /** Saves each server's settings for a rollback, and holds the level. Resolves to that level. */
 async function holdLevel(cluster: ServerCluster): Promise<number> {
-  const level = await currentLevelOf(cluster);
-  if (level === undefined) {
+  const current = await currentLevelOf(cluster);
+  if (current === undefined) {
     throw new PreflightError(
       'No node serves, so the feature level is unknown. First start the nodes.',
     );
   }
 
+  // The first new node raises a lower level, and the installed release supports that too.
+  const level = Math.max(current, minFeatureLevel);
   for (const server of cluster.servers) {
     await server.remote.step('keep_old_settings', String(level));
 

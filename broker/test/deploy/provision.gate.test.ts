@@ -33,7 +33,7 @@ fact() { echo "$1=$(echo "$2" | base64)"; }
 case $script in *"inspect '"*)
   fact addresses "2: eth0 inet 10.0.0.$number/24"
   fact seconds $(date +%s)
-  fact installed-manifest '{ "version": "0.8.0" }' ;;
+  fact installed-manifest "$(cat manifest)" ;;
 esac
 `;
 const curl = '#!/bin/sh\necho "$*" >> calls\nprintf release > "$7"\n';
@@ -46,6 +46,7 @@ const usualFiles = {
   'deploy/provision/zookeeper.sha512': `${createHash('sha512').update('release').digest('hex')}  ${zookeeper}\n`,
   'servers.txt': listOf('mariadb'),
   'ssh-settings': 'controlmaster false\nconnecttimeout none\nserveraliveinterval 0\n',
+  manifest: '{ "version": "0.9.0" }',
   calls: '',
 };
 
@@ -150,6 +151,20 @@ test('without npm, a backup uses the last build, and other commands ask for a ne
   assert.match((await runWithoutNpm('upgrade')).stderr, /^provision.sh needs a new build/);
 });
 
+test('servers of a release before 0.9.0 are refused with the step, before one changes', async () => {
+  for (const command of [[], ['backup']]) {
+    const files = { manifest: '{ "version": "0.8.0" }' };
+    const { status, stderr, calls } = await provision(files, [
+      '--servers',
+      'servers.txt',
+      ...command,
+    ]);
+
+    assert.match(stderr, /n1: .* older than release 0.9.0.* with the provision.sh of 0.9.0/);
+    assert.equal([status, calls.match(/sh -s/g)!.length], [2, 3]);
+  }
+});
+
 test('a ZooKeeper with the wrong checksum is refused before a server changes', async () => {
   const { status, stderr, calls } = await provision({ [zookeeper]: 'damaged' });
 
@@ -158,12 +173,12 @@ test('a ZooKeeper with the wrong checksum is refused before a server changes', a
 });
 
 test('a prepared machine gets its settings, and keeps a held feature level', async () => {
-  const installed = 'CHASQUI_NODE_MAX_FEATURE_LEVEL=10\nCHASQUI_NODE_RATE_LIMIT=5\n';
+  const installed = 'CHASQUI_NODE_MAX_FEATURE_LEVEL=11\nCHASQUI_NODE_RATE_LIMIT=5\n';
   const result = await provision({ installed }, ['n2', '192.168.7.2', 'b']);
 
   assert.is(result.installed.CHASQUI_NODE_LISTEN, 'https://192.168.7.2:7470');
   assert.is(result.installed.CHASQUI_NODE_ZONE, 'b');
-  assert.is(result.installed.CHASQUI_NODE_MAX_FEATURE_LEVEL, '10');
+  assert.is(result.installed.CHASQUI_NODE_MAX_FEATURE_LEVEL, '11');
   assert.match(result.calls, /cp -p \S+ \S+saved-.*cat > .*systemctl enable --now/s);
 });
 

@@ -6,6 +6,7 @@ import { rmSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { bytesText } from '../../../tui/text/number-text.ts';
+import { checkReleases } from '../check-servers.ts';
 import { PreflightError, ProvisionError } from '../errors.ts';
 import {
   openCluster,
@@ -17,18 +18,14 @@ import { inspect, type Server } from '../inspect-server.ts';
 import { RemoteCommandError } from '../remote-shell.ts';
 import { interruptingSignals } from '../report-stopped-services.ts';
 import { heldLevelOf } from '../server-files.ts';
-import { prepareStorageTool } from '../stage-release.ts';
 import { judgeFiles, missingFileText, type NodeWithoutFile } from './backup-coverage.ts';
 import { DraftSet, listSets } from './backup-directory.ts';
 import { type BackupSet, backupPathIn, defaultDirectory, verifyFiles } from './backup-set.ts';
 import { requireLaptopSpace } from './free-space.ts';
 import { describeSet, recordBackup } from './last-backup-record.ts';
-import { runWithWatchdog, type WatchedTask } from './parallel-tasks.ts';
+import { runWithWatchdog } from './parallel-tasks.ts';
 import { ServerProgress } from './progress-line.ts';
 import { closeInParallel, WorkDirectory } from './work-directory.ts';
-
-/** How long the preparation may take. It uploads the archive to servers of an older release. */
-const preparationMs = 1_200_000;
 
 interface Run {
   readonly draft: DraftSet;
@@ -124,6 +121,7 @@ async function writeSet(
 
 /** The servers that can be backed up. The others are added to `missing`. @throws PreflightError */
 function usableServers(cluster: ServerCluster, missing: LeftOutNode[]): Server[] {
+  checkReleases(cluster);
   requireNoRestore(cluster);
   const usable = cluster.servers.filter(({ release, settings }) => release && settings);
   if (usable.length === 0) {
@@ -144,15 +142,14 @@ async function fetchFiles(servers: readonly Server[], run: Run) {
   const works = servers.map((server) => new WorkDirectory(server));
   await using _works = closeInParallel(works);
 
-  // Everything slow comes before the start, so that the snapshots are close in time.
-  const preparation = { what: 'the preparation', patienceMs: preparationMs };
-  const prepared = await onEach(works, run, preparation, prepare);
+  // Each server is prepared before the start, so that the snapshots are close in time.
+  const prepared = await onEach(works, run, 'the preparation', prepare);
   const begunAt = new Date().toISOString();
-  const written = await onEach(prepared, run, { what: 'the backup' }, writeFile);
+  const written = await onEach(prepared, run, 'the backup', writeFile);
 
   freeUpSpace(written, run);
   const sources = written.map(({ work }) => work);
-  return { begunAt, nodes: await onEach(sources, run, { what: 'the copy' }, copyFile) };
+  return { begunAt, nodes: await onEach(sources, run, 'the copy', copyFile) };
 }
 
 function freeUpSpace(files: readonly WrittenFile[], { draft, missing, progress }: Run): void {
@@ -190,14 +187,14 @@ async function keepSufficientFiles(nodes: readonly string[], run: Run) {
 async function onEach<T>(
   works: readonly WorkDirectory[],
   run: Run,
-  task: Pick<WatchedTask, 'what' | 'patienceMs'>,
+  what: string,
   step: (work: WorkDirectory, run: Run, onProgress: () => void) => Promise<T>,
 ): Promise<T[]> {
   const attempt = async (work: WorkDirectory): Promise<T[]> => {
     const { name } = work.server;
     try {
       const result = await runWithWatchdog(
-        { ...task, name, signal: run.signal },
+        { what, name, signal: run.signal },
         (signal, onProgress) => step(work, { ...run, signal }, onProgress),
       );
       return [result];
@@ -218,8 +215,7 @@ function reasonOf(error: unknown, { name }: Pick<Server, 'name'>, signal: AbortS
 }
 
 async function prepare(work: WorkDirectory): Promise<WorkDirectory> {
-  const { server } = work;
-  await work.prepare(await prepareStorageTool(server), server.settings!);
+  await work.prepare(work.server.settings!);
   return work;
 }
 

@@ -27,9 +27,9 @@ const reasonAgainst = (set: string, nodes: readonly string[]) =>
   failureOf(openSet(set, nodes, quietOptions));
 
 /** Provides a directory with the backup of a single node n1 that has one message. */
-function withSingleBackup(maxFeatureLevel: number, body: (set: string) => Promise<void>) {
+function withSingleBackup(body: (set: string) => Promise<void>) {
   return withTemporaryDirectory(async (set) => {
-    await withNode({ maxFeatureLevel }, async ({ address, token, data }) => {
+    await withNode({}, async ({ address, token, data }) => {
       await using client = await connect({ nodes: address, token });
       await client.queues.create({ name: 'orders' });
       await client.queue('orders').send({ payload });
@@ -42,15 +42,15 @@ function withSingleBackup(maxFeatureLevel: number, body: (set: string) => Promis
 }
 
 test('the backup of a single node is complete, and reports its feature level', () =>
-  withSingleBackup(supportedFeatureLevel - 1, async (set) => {
+  withSingleBackup(async (set) => {
     const [file] = (await openSet(set, ['n1'], quietOptions)).files;
 
     assert.equal(file!.replicas, [0, 1, 2, 3, 4]);
-    assert.is(file!.featureLevel, supportedFeatureLevel - 1);
+    assert.is(file!.featureLevel, supportedFeatureLevel);
   }));
 
 test('a file is refused if one byte has changed, or if it is cut short or missing', () =>
-  withSingleBackup(supportedFeatureLevel, async (set) => {
+  withSingleBackup(async (set) => {
     const path = backupPathIn(set, 'n1');
     const bytes = readFileSync(path);
     bytes.write('T', bytes.indexOf(payload));

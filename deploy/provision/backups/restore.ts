@@ -6,13 +6,15 @@
 //
 // The nodes with a file start first, and bring the cluster back. The emptied nodes follow, because
 // on their own they would create a new cluster.
+import { minFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { installServers, type ProvisionPlan, planChanges } from '../apply-changes.ts';
 import { checkServers } from '../check-servers.ts';
 import { PreflightError, ProvisionError } from '../errors.ts';
-import { ownArchive } from '../find-install-archives.ts';
+import { ownArchive, ownVersion } from '../find-install-archives.ts';
 import { isSingle, openCluster, requireAllServers } from '../inspect-cluster.ts';
 import type { Server } from '../inspect-server.ts';
 import { checkSettings, haveSettingsChanged, replaceSettings } from '../install-on-server.ts';
+import { isOlder } from '../release-versions.ts';
 import { base64 } from '../remote-shell.ts';
 import { recordStarted, recordStopped, stoppedText } from '../report-stopped-services.ts';
 import {
@@ -32,7 +34,7 @@ import {
   withHeldLevel,
   withHoldAtLeast,
 } from '../settings-file.ts';
-import { installedDirectory, prepareStorageTool } from '../stage-release.ts';
+import { installedDirectory } from '../stage-release.ts';
 import { namesOf, printForServer } from '../terminal.ts';
 import { findSet } from './backup-directory.ts';
 import { defaultDirectory } from './backup-set.ts';
@@ -60,13 +62,12 @@ export async function restoreSet(
   const cluster = await openCluster(listFile);
   requireAllServers(cluster);
   checkServers(cluster);
-  const level = Math.max(...set.files.map(({ featureLevel }) => featureLevel));
-  const plan = withHold(planChanges(cluster), set, level);
+  const plan = withHold(planChanges(cluster), set);
 
   const stores = new Map<Server, OldStore>();
   for (const serverPlan of plan.servers) {
     const { server } = serverPlan;
-    await requireLevel(server, level);
+    requireLevel(server, set);
 
     const old = await examineStore(serverPlan);
     await requireServerSpace(server, fileOf(set, server)?.bytes ?? 0, old.bytes);
@@ -107,33 +108,40 @@ async function verifySet(path: string, listFile: string): Promise<RestorableSet>
   return await openSet(path, listed, { signal, progress });
 }
 
+type SetLevels = Pick<RestorableSet, 'heldLevel'> & {
+  readonly files: readonly { readonly featureLevel: number }[];
+};
+
+/** The feature level of the restored data. A starting node raises older data to the minimum. */
+const levelOf = ({ files }: SetLevels): number =>
+  Math.max(minFeatureLevel, ...files.map(({ featureLevel }) => featureLevel));
+
 /**
  * Keeps the level that was held at the time of the backup, beside a hold of the servers. A hold
- * below the set's own `level` would promise a way back that no longer exists.
+ * below the level of the restored data would promise a way back that no longer exists.
  */
-function withHold(plan: ProvisionPlan, { heldLevel }: RestorableSet, level: number): ProvisionPlan {
+export function withHold(plan: ProvisionPlan, set: SetLevels): ProvisionPlan {
   const servers = plan.servers.map((one) => ({
     ...one,
-    settings: withHoldAtLeast(withHeldLevel(one.settings, heldLevel), level),
+    settings: withHoldAtLeast(withHeldLevel(one.settings, set.heldLevel), levelOf(set)),
   }));
   return { ...plan, servers };
 }
 
-/** Checks that the server's release can open a set of this feature level. @throws PreflightError */
-async function requireLevel(server: Server, level: number): Promise<void> {
-  if (server.release === undefined) {
-    // The server gets the laptop's own release, which has verified the set.
+/**
+ * Checks that the server's release can open the set. The laptop's release has verified it, and each
+ * release that this script manages opens the minimum level.
+ *
+ * @throws PreflightError
+ */
+export function requireLevel(server: Server, set: SetLevels): void {
+  const { name, release } = server;
+  if (release === undefined) {
+    // The server gets this archive, so it must have the laptop's release.
     ownArchive(server);
-    return;
-  }
-
-  const module = await server.remote.run(
-    `cat ${installedDirectory}/dist/proto/log/feature-level.js`,
-  );
-  const supported = Number(/supportedFeatureLevel = (\d+)/.exec(module)?.[1]);
-  if (Number.isNaN(supported) || level > supported) {
+  } else if (levelOf(set) > minFeatureLevel && isOlder(release.version, ownVersion())) {
     throw new PreflightError(
-      `The backup has feature level ${level}, and release ${server.release.version} on ${server.name} opens at most ${supported}. Run upgrade and finalize first, or take fresh servers.`,
+      `The backup has feature level ${levelOf(set)}, which is too new for release ${release.version} on ${name}. Run upgrade and finalize first, or take fresh servers.`,
     );
   }
 }
@@ -158,7 +166,7 @@ async function install(plan: ProvisionPlan, works: readonly WorkDirectory[]): Pr
     if (haveSettingsChanged(server, settings)) {
       await checkSettings(server, settings, installedDirectory);
     }
-    await works[index]!.prepare(await prepareStorageTool(server), settings);
+    await works[index]!.prepare(settings);
   }
 }
 

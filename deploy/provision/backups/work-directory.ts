@@ -11,11 +11,13 @@ import { pipeline } from 'node:stream/promises';
 import type { Server } from '../inspect-server.ts';
 import { killSsh, shellQuote } from '../remote-shell.ts';
 import { nodeSettingsOnly } from '../settings-file.ts';
+import { installedDirectory } from '../stage-release.ts';
 
 /** /run and /tmp may be in memory. */
 export const workParent = '/var/lib';
 export const dataDirectory = '/var/lib/chasqui';
 
+const program = `${installedDirectory}/chasqui`;
 const heartbeatMs = 5_000;
 /** How long the laptop waits for a server to delete the directory. */
 const closingMs = 30_000;
@@ -77,7 +79,6 @@ export class WorkDirectory {
   readonly #owner: ChildProcessWithoutNullStreams;
   readonly #closed: Promise<void>;
   readonly #heartbeats: NodeJS.Timeout;
-  #tool = '';
 
   constructor(server: Server) {
     this.server = server;
@@ -95,9 +96,8 @@ export class WorkDirectory {
     this.#heartbeats = setInterval(() => this.#owner.stdin.write('.'), heartbeatMs);
   }
 
-  /** Gives `runStorageCommand` its program, and the settings that name the node's store. */
-  async prepare(tool: string, settings: string): Promise<void> {
-    this.#tool = tool;
+  /** Gives `runStorageCommand` the settings that name the node's store. */
+  async prepare(settings: string): Promise<void> {
     const text = shellQuote(nodeSettingsOnly(settings));
     const path = await this.path;
     await this.server.remote.run(`printf %s ${text} | with_password > ${path}/settings`);
@@ -109,7 +109,7 @@ export class WorkDirectory {
     signal: AbortSignal,
     onBytes: (bytes: number) => void = () => {},
   ): Promise<void> {
-    const command = `${this.#tool} storage ${verb} --data ${dataDirectory} --config settings ${fileName}`;
+    const command = `${program} storage ${verb} --data ${dataDirectory} --config settings ${fileName}`;
     return this.#call(commandScript(command), signal, ({ stdout }) =>
       readValues(stdout, (bytes) => onBytes(Number(bytes))),
     );
@@ -121,7 +121,7 @@ export class WorkDirectory {
 
   /** The id of the cluster whose data the file has. Undefined if the store was empty. */
   async fileCluster(signal: AbortSignal): Promise<string | undefined> {
-    const command = `${this.#tool} storage info --config none --store sqlite:${fileName} --json`;
+    const command = `${program} storage info --config none --store sqlite:${fileName} --json`;
     return JSON.parse(await this.#valueOf(command, signal)).cluster;
   }
 

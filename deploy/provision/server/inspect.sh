@@ -20,7 +20,6 @@ inspect() {
 
   report free-bytes df --block-size 1 --output=avail /opt
   report_if program test -d /opt/chasqui
-  report_if program-scripts test -d /opt/chasqui/deploy/provision
   report_release installed /opt/chasqui
   report_release old /opt/chasqui.old
   report_release staged /opt/chasqui.staged

@@ -101,9 +101,6 @@ enable_zookeeper() {
 }
 
 enable_node() {
-  # Release 0.7.0 could create this directory with a mode that kept the node out.
-  find /usr/local/share/chasqui -maxdepth 0 ! -perm -555 -exec chmod 755 {} + 2> /dev/null || true
-
   [ "$(readlink /usr/local/bin/chasqui)" = /opt/chasqui/chasqui ] || ln -sf /opt/chasqui/chasqui /usr/local/bin/
   quietly systemctl enable /opt/chasqui/deploy/chasqui.service
 }

@@ -28,7 +28,7 @@ export class Laptop {
   readonly written = new Map<string, string>();
   /** The steps that fail, such as `n2 await chasqui node_is_ready`. */
   failing: RegExp | undefined;
-  featureLevel = 10;
+  featureLevel = 11;
 
   /** Three healthy servers that match the laptop's files. `edit` changes the facts of each. */
   cluster(edit: (server: Server) => Partial<Server> = () => ({})): ServerCluster {
@@ -65,7 +65,7 @@ export class Laptop {
       lastBackup: undefined,
       isRestoreUnfinished: false,
       freeBytes: 2 ** 33,
-      release: { version: '0.7.0', checksum: undefined },
+      release: { version: '0.9.0', checksum: undefined },
       oldRelease: undefined,
       stagedRelease: undefined,
       isReleaseTooOld: false,
@@ -213,7 +213,7 @@ export function withLaptop(body: (laptop: Laptop) => Promise<void>, ageDays = 0)
     console.error = console.log;
 
     try {
-      writeFileSync('package.json', '{ "version": "0.8.0" }');
+      writeFileSync('package.json', '{ "version": "0.10.0" }');
       writeFileSync('cluster.secret', 'secret\n');
       signAt(Date.now() - ageDays * dayMs);
       await body(laptop);

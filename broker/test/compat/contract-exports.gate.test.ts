@@ -5,7 +5,7 @@ import { missingEntries } from './missing-entries.ts';
 import { readExports } from './read-exports.ts';
 import { readProperties } from './read-properties.ts';
 
-test('the SDK and the plugin interface export the same names, with the same members', async () => {
+test('the SDK and the plugin interface still export their documented names and members', async () => {
   const frozen: unknown = JSON.parse(readFileSync('broker/test/compat/exports.json', 'utf8'));
   assert.equal(missingEntries(frozen, await readExports()), []);
 });

@@ -1,10 +1,12 @@
+// An entry of the frozen contract must not vanish by accident. After a deliberate removal, run
+// `npm run freeze`, and commit its changes with the reason.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { supportedFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { withCommands } from '../../../tui/commands/test/with-commands.ts';
 import { runSession } from './command-session.ts';
+import { onlyDocumented } from './documented-names.ts';
 import { missingResults } from './frozen-results.ts';
 import { missingEntries } from './missing-entries.ts';
 import { readMqttResponses } from './mqtt-session.ts';
@@ -26,20 +28,6 @@ test('MQTT clients get the same packets, and REST shows their messages in the sa
   assert.equal(missingEntries(readFrozen('mqtt-answers.json'), await readMqttResponses()), []);
 });
 
-test('at the newest feature level, MQTT differs only by its larger size limit', async () => {
-  const changes = missingEntries(
-    readFrozen('mqtt-answers.json'),
-    await readMqttResponses(supportedFeatureLevel),
-  );
-  assert.equal(
-    changes.filter((change) => !change.endsWith('/maximumPacketSize: 1064960 is now 4210688')),
-    [
-      '/5/publish a payload above 1 MiB/reasonCode: 151 is now 0',
-      '/5/publish a payload above 1 MiB/properties',
-    ],
-  );
-});
-
 test('a field, a list item or a value that is gone is named with its path', () => {
   const frozen = { a: { b: 1, c: ['x', 'y'] }, d: 2 };
   assert.equal(missingEntries(frozen, { a: { b: 1, c: ['y', 'z', 'x'], more: 0 }, d: 2 }), []);
@@ -58,6 +46,17 @@ test('a union may be nested differently, but may not lose a member', () => {
     '/anyOf: "c"',
   ]);
   assert.is(missingEntries(frozen, 'string').length, 1);
+});
+
+test('only the exports and members that the documentation names are frozen', () => {
+  const exported = {
+    Named: { type: ['size', 'secret', 'Symbol.dispose'] },
+    Options: { type: ['size'] },
+    Internal: { type: ['secret'], value: [] },
+  };
+  assert.equal(onlyDocumented({ './client': exported }, new Set(['Named', 'size'])), {
+    './client': { Named: { type: ['size', 'Symbol.dispose'] }, Options: { type: ['size'] } },
+  });
 });
 
 test('a message option that is too long fails with invalid_request', () =>

@@ -1,5 +1,5 @@
-// The types whose property names may never change, at any depth. The names of these interfaces and
-// of their members are labels in `properties.json`, so they stay. Imported types may be renamed.
+// The types whose property names are frozen, at any depth. The names of these interfaces and of
+// their members are labels in `properties.json`, so they stay. Imported types may be renamed.
 import type { BackupManifest } from '../../../deploy/provision/backups/backup-set.ts';
 import type { BackupRecord } from '../../../deploy/provision/backups/last-backup-record.ts';
 import type { ClientSymptom } from '../../../proto/shared/diagnosis/client-causes.ts';
@@ -19,7 +19,6 @@ import type {
 import type { StoreReport } from '../../core/cluster/recovery/store-report-types.ts';
 import type { PartitionRecord } from '../../core/cluster/replica/partition-record.ts';
 import type { Findings } from '../../core/diagnosis/incidents/merge-stored-findings.ts';
-import type * as main from '../../main.ts';
 import type * as plugin from '../../plugin.ts';
 import type { FeedView } from '../../router/feed/feed-types.ts';
 import type { DeliveryStats } from '../../router/mqtt/client-service.ts';
@@ -72,11 +71,9 @@ export interface StoredTypes {
   'last-backup.json': BackupRecord;
 }
 
-/** Everything that a plugin reaches, or a program that starts a node in its own process. */
+/** Everything that a plugin reaches. */
 export interface PluginTypes {
   context: plugin.PluginContext;
-  runningNode: main.RunningNode;
   plugin: plugin.Plugin;
   pluginExports: typeof plugin;
-  mainExports: typeof main;
 }

@@ -1,6 +1,6 @@
 /**
- * Where `current` lacks something that `frozen` has, as paths. Fields and list items may be added,
- * never removed or changed; the order of a list does not count, nor does the nesting of unions.
+ * Where `current` lacks something that `frozen` has, as paths. Added fields and list items do not
+ * count, nor does the order of a list or the nesting of unions.
  */
 export function missingEntries(frozen: unknown, current: unknown, path = ''): string[] {
   if (Array.isArray(frozen)) {
@@ -31,7 +31,7 @@ export function missingEntries(frozen: unknown, current: unknown, path = ''): st
 }
 
 /** The members of a union, or else the item alone. */
-export const membersOf = (item: unknown): unknown[] =>
+const membersOf = (item: unknown): unknown[] =>
   typeof item === 'object' && item !== null && 'anyOf' in item
     ? (item.anyOf as unknown[]).flatMap(membersOf)
     : [item];

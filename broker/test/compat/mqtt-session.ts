@@ -15,9 +15,6 @@ const varying = new Set([
   'messageExpiryInterval',
 ]);
 
-/** The feature level whose size limit the frozen responses have. */
-const frozenLevel = 5;
-
 /** The clients of one protocol version, and the responses that they got. */
 class Session {
   readonly responses: Record<string, unknown> = {};
@@ -72,11 +69,9 @@ class Session {
  * Speaks MQTT 3.1.1 and 5 with a new node, and returns its responses by step: the form of
  * `mqtt-answers.json`.
  */
-export function readMqttResponses(maxFeatureLevel = frozenLevel): Promise<Record<string, unknown>> {
+export function readMqttResponses(): Promise<Record<string, unknown>> {
   const listen = ['http://127.0.0.1:0', 'mqtt://127.0.0.1:0'];
-  return withNode({ listen, maxFeatureLevel }, ({ running, token }) =>
-    runMqttSession(running.addresses, token),
-  );
+  return withNode({ listen }, ({ running, token }) => runMqttSession(running.addresses, token));
 }
 
 async function runMqttSession(

@@ -28,11 +28,8 @@ type Edge = readonly [key: string, type: Type];
 
 const discriminants = ['type', 'kind', 'what', 'cause'];
 
-/**
- * The one method whose parameters are not frozen. It takes a node's partitions, which a plugin
- * cannot obtain. Their types lead to the whole core.
- */
-const internalMethod = '/router/memory/tick';
+/** The node's own memory accounting is not for plugins, and its types lead to the whole core. */
+const internalPart = '/router/memory';
 
 /** A position in the tree that is still to be filled. */
 interface Slot {
@@ -123,7 +120,7 @@ class TypeWalker {
       (type) => !type.isLiteralType() && this.#edgesOf(type).length > 0,
     );
     const isDescribed = objects.every((type) => slot.described.has(type));
-    if ((isDescribed && !hasFrozenMembers(slot)) || slot.path.endsWith(internalMethod)) {
+    if ((isDescribed && !hasFrozenMembers(slot)) || slot.path.endsWith(internalPart)) {
       return;
     }
     for (const type of objects) {

@@ -17,7 +17,6 @@ jobs:
       matrix:
         # The subjects of broker/test/runner/subjects.ts.
         subject:
-          - old-clusters
           - upgrades
           - diagnosis
           - faults

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import * as assert from 'uvu/assert';
+import { previousRelease } from '../test/compat/releases.ts';
 import { testUnless } from '../test/rig/test-unless.ts';
 import { startBroker } from './bench-broker.ts';
 import { distance, stores } from './distance.bench.ts';
@@ -65,7 +66,7 @@ test('the benchmark distance has a value in every row, and names the stores that
   for (const [title, ...cells] of lines) {
     assert.match(cells.join(''), /^\d[\d.,/ ×]*$/, `${title}: ${cells}`);
   }
-  assert.ok(lines.some(([title]) => title!.endsWith('Chasqui : 0.7.0')));
+  assert.ok(lines.some(([title]) => title!.endsWith(`Chasqui : ${previousRelease.version}`)));
   for (const store of ['SQLite', 'PostgreSQL', 'MariaDB', 'MySQL']) {
     assert.is.not(headings!.includes(store), remarks!.join().includes(`${store} is left out`));
   }

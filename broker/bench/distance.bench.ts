@@ -24,10 +24,10 @@ export const stores: Benchmark = {
 
 export const distance: Benchmark = {
   name: 'distance',
-  asks: 'The work of stores beside 0.7.0, a bare INSERT and Graphile Worker; an open transaction; a far worker',
+  asks: 'The work of stores beside the previous release, a bare INSERT and Graphile Worker; an open transaction; a far worker',
   async run(scale) {
     const others = await Promise.all((scale.against ?? []).map(loadCheckout));
-    const checkouts = [thisCheckout, await loadRelease('0.7.0', '87ad01de'), ...others];
+    const checkouts = [thisCheckout, await loadRelease(), ...others];
     const results = new Results(scale);
 
     await measureFarWorker(checkouts, scale, results);

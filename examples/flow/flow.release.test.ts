@@ -48,13 +48,13 @@ test('a flow of 20 children makes 20 successful calls through seven deploys and 
     assert.equal([app.calls('began'), app.calls('aborted')], [20, 0]);
   }));
 
-test('workers of 0.6.0 finish a flow through seven deploys', () =>
+test('workers with the SDK of the previous release finish a flow through seven deploys', () =>
   withFlow({ LIMIT: '5', WINDOW_MS: '5000' }, async (app, chasqui) => {
     const creator = await app.startWorkers();
     creator.interrupt();
     await creator.end();
 
-    const oldSdk = `${unpackRelease('3654ef45').dist}/tui/client/client.js`;
+    const oldSdk = `${unpackRelease().dist}/tui/client/client.js`;
     await deploySevenTimes(app, chasqui, { "'chasqui-client'": JSON.stringify(oldSdk) });
   }));
 

@@ -4,7 +4,7 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { type Chasqui, connect } from '../../../tui/client/client.ts';
 import type { NodeSettings } from '../../main.ts';
-import { type Commit, unpackRelease } from '../../test/compat/releases.ts';
+import { previousRelease, unpackRelease } from '../../test/compat/releases.ts';
 import { type BenchBroker, queue, startBroker } from '../bench-broker.ts';
 import type { Scale } from '../harness/benchmark.ts';
 import { drain } from '../harness/traffic.ts';
@@ -68,13 +68,13 @@ export async function loadCheckout(directory: string): Promise<Checkout> {
   return { name: nameOfCheckout(directory), startBroker, connect };
 }
 
-/** The node and the SDK of a released package. */
-export async function loadRelease(name: string, commit: Commit): Promise<Checkout> {
-  const { dist } = unpackRelease(commit);
+/** The node and the SDK of the previous release. */
+export async function loadRelease(): Promise<Checkout> {
+  const { dist } = unpackRelease();
   const { connect } = await loadSdk(dirname(dist));
   const environmentOf = () => ({ BENCH_NODE_MAIN: join(dist, 'broker/main.js') });
   return {
-    name,
+    name: previousRelease.version,
     startBroker: (scale, nodes) => startBroker({ ...scale, environmentOf }, nodes),
     connect,
   };

@@ -1,7 +1,7 @@
 import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 import { isFullMatrix } from '../rig/full-matrix.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
-import { newestRelease, unpackRelease } from './releases.ts';
+import { previousRelease } from './releases.ts';
 import {
   returnOthers,
   runUnderLoad,
@@ -13,7 +13,7 @@ import {
 const test = testUnless(missingPackage(...zookeeperPackages));
 const lastSteps = isFullMatrix ? [returnOthers, upgrade] : [upgradeFirst];
 
-test(`three nodes of ${newestRelease} are upgraded one by one under load, and can go back until the level rises`, () =>
-  runUnderLoad(unpackRelease(newestRelease), [upgradeAndReturnFirst, ...lastSteps]));
+test(`three nodes of ${previousRelease.version} are upgraded one by one under load, and can go back until the level rises`, () =>
+  runUnderLoad([upgradeAndReturnFirst, ...lastSteps]));
 
 test.run();

@@ -1,5 +1,3 @@
-import type { CommandRig } from '../../../tui/commands/test/with-commands.ts';
-
 type Row = Record<string, unknown>;
 
 /**
@@ -144,8 +142,20 @@ export interface CommandResult {
   readonly rows: readonly unknown[];
 }
 
+export type RunCommand = (
+  words: readonly string[],
+  given: { readonly stdin: string },
+) => Promise<{ readonly exitCode: number; readonly out: string }>;
+
+/** A new node with its data in `directory`/data, and commands that have the contexts ana and bob. */
+interface SessionRig {
+  readonly run: RunCommand;
+  readonly url: string;
+  readonly directory: string;
+}
+
 /** Runs the script and describes the result of each command. */
-export async function runSession({ run, url, directory }: CommandRig): Promise<CommandResult[]> {
+export async function runSession({ run, url, directory }: SessionRig): Promise<CommandResult[]> {
   const results: CommandResult[] = [];
   const known: Row = { url, folder: directory };
   for (const command of script.trim().split('\n')) {

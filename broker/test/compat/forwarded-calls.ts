@@ -9,8 +9,8 @@ export type Call = (
   body?: object,
 ) => Promise<RestResponse['body']>;
 
-/** The questions about trouble that some releases lack. A low feature level may refuse them. */
-const laterQuestions = [
+/** The other questions about trouble. */
+const questions = [
   '/v1/why',
   '/v1/incidents',
   '/v1/clients',
@@ -107,10 +107,7 @@ export async function useTopic(call: Call, name: string): Promise<void> {
   await call('DELETE', topic);
 }
 
-/**
- * Asks why the jobs of a queue fail, in each way that the node's release knows. Then it cancels a
- * running job.
- */
+/** Asks in each way why the jobs of a queue fail. Then it cancels a running job. */
 export async function useDiagnosis(call: Call, name: string): Promise<void> {
   const queue = `/v1/queues/${name}`;
   const messages = Array.from({ length: 30 }, (_, n) => ({ payload: { n } }));
@@ -128,13 +125,8 @@ export async function useDiagnosis(call: Call, name: string): Promise<void> {
     assert.match(why, 'spoilt', why);
     return true;
   });
-  const { paths } = await call('GET', '/openapi.json');
-  for (const path of laterQuestions.filter((one) => one in paths)) {
-    await call('GET', path.replace('{name}', name)).catch((error) => {
-      if (!String(error).includes('upgrade_needed')) {
-        throw error;
-      }
-    });
+  for (const path of questions) {
+    await call('GET', path.replace('{name}', name));
   }
 
   await call('DELETE', `${queue}/messages/${running.id}`);
@@ -166,22 +158,6 @@ async function useWildcard(call: Call, topic: string): Promise<void> {
   await publish(3);
   await waitUntil('the message is received', async () => (await receive(0)).includes(3));
   await call('DELETE', subscription);
-}
-
-/**
- * Nacks a message as `temporary`, which the first release does not know. Resolves with the attempt
- * of its next delivery.
- */
-export async function attemptAfterTemporaryNack(call: Call, name: string): Promise<number> {
-  const queue = `/v1/queues/${name}`;
-  const receive = async () =>
-    (await call('POST', `${queue}/receive`, { waitMs: 20_000 })).messages[0];
-  await call('POST', '/v1/queues', { name });
-  await call('POST', `${queue}/messages`, { messages: [{ payload: 1 }] });
-  await call('POST', `${queue}/settle`, {
-    nack: [{ lease: (await receive()).lease, delayMs: 10, temporary: true }],
-  });
-  return (await receive()).attempt;
 }
 
 const pluck = (rows: readonly Record<string, unknown>[], field: string) =>

@@ -1,17 +1,14 @@
-// A program of 0.6.0 has 30 workers with long jobs under `--rate-limit 20`, and sends twice per
-// second. Since 0.7.0, the workers alone send more heartbeats than that limit.
+// A program has 30 workers with long jobs under `--rate-limit 20`, and sends twice per second. The
+// workers alone send more heartbeats than that limit.
 import { once } from 'node:events';
-import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type * as sdk from '../../../tui/client/client.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { type TestNode, withNode } from '../rig/with-node.ts';
-import { unpackRelease } from './releases.ts';
+import { importReleased, previousRelease } from './releases.ts';
 
-const entry = join(unpackRelease('87ad01de').dist, 'tui', 'client', 'client.js');
-const old: typeof sdk = await import(pathToFileURL(entry).href);
+const old = await importReleased<typeof sdk>('tui/client/client.js');
 
 const workerCount = 30;
 
@@ -35,7 +32,7 @@ async function send({ address, token }: TestNode): Promise<number> {
 }
 
 for (const transport of ['rest', 'auto'] as const) {
-  test(`with transport ${transport}, the heartbeats of 0.7.0 leave the rate limit to sends`, () =>
+  test(`with transport ${transport}, the heartbeats of ${previousRelease.version} leave the rate limit to sends`, () =>
     withNode({ store: 'memory:', rateLimit: 20 }, async (node) => {
       await using client = await old.connect({ nodes: node.address, token: node.token, transport });
       await client.queues.create({ name: 'jobs' });

@@ -1,9 +1,7 @@
-// Runs old controllers alternately with today's (docs/internals/replication.md, rules 54 and 67).
-import { join } from 'node:path';
+// Today's controller takes over from older ones (docs/internals/replication.md, rules 54 and 67).
 import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { pausedReplicasFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { Controller } from '../../core/cluster/controller/controller.ts';
 import {
   assertSpreadAsFounded,
@@ -11,17 +9,11 @@ import {
   startNodes,
 } from '../../core/cluster/controller/test/cluster-growth.ts';
 import { type ClusterModel, minute } from '../../core/cluster/controller/test/cluster-model.ts';
-import { DiskClusterModel } from '../../core/cluster/controller/test/disk-cluster-model.ts';
-import { unpackRelease } from './releases.ts';
+import { importReleased, previousRelease } from './releases.ts';
 
-const released: { Controller: typeof Controller } = await import(
-  join(unpackRelease('3654ef45').dist, 'broker/core/controller/controller.js')
+const { Controller: OldController } = await importReleased<{ Controller: typeof Controller }>(
+  'broker/core/cluster/controller/controller.js',
 );
-
-class OldController extends released.Controller {
-  /** 0.6.0 reads only the drains of live nodes, in `nodesRead`. */
-  override drainsRead(): void {}
-}
 
 const growths = fc.record({
   sizes: fc.subarray([1, 2, 3, 4, 5, 6, 9], { minLength: 1, maxLength: 3 }),
@@ -34,20 +26,42 @@ function assertAtRest(world: ClusterModel, Type: typeof Controller): void {
   assert.equal([...world.reasons(), ...world.reasons(20 * minute)], []);
 }
 
-test('a rolling upgrade from 0.6.0 changes no replica and no preferred leader', async () => {
-  const property = fc.property(growths, (growth) => {
-    const world = grownCluster(growth, OldController);
-    const placement = () => [...world.records.values()].map(({ record }) => record.replicas);
-    const before = placement();
+/** Three nodes with the records that 0.6.0 wrote. Each node leads neighbouring partitions. */
+function foundedByOldRelease(): ClusterModel {
+  const world = grownCluster({ sizes: [3] });
+  for (const [partition, { version, record }] of world.records) {
+    const leader = partition >= 22 ? 'n1' : `n${2 + (partition % 2)}`;
+    const replicas = [leader, ...['n1', 'n2', 'n3'].filter((node) => node !== leader)];
+    const leaderIncarnation = world.nodes.get(leader)!.incarnation;
+    world.records.set(partition, {
+      version,
+      record: { ...record, leader, leaderIncarnation, replicas },
+    });
+  }
+  return world;
+}
 
-    assertAtRest(world, Controller);
-    for (const node of world.nodes.keys()) {
-      world.live(node, { incarnation: `${node}-2` });
-      world.settle(10_000);
-    }
-    assert.equal(placement(), before);
-  });
+function assertUpgradeMovesNothing(world: ClusterModel): void {
+  const placement = () => [...world.records.values()].map(({ record }) => record.replicas);
+  const before = placement();
+
+  assertAtRest(world, Controller);
+  for (const node of world.nodes.keys()) {
+    world.live(node, { incarnation: `${node}-2` });
+    world.settle(10_000);
+  }
+  assert.equal(placement(), before);
+}
+
+test(`a rolling upgrade from ${previousRelease.version} changes no replica and no preferred leader`, async () => {
+  const property = fc.property(growths, (growth) =>
+    assertUpgradeMovesNothing(grownCluster(growth, OldController)),
+  );
   await fc.assert(property, { numRuns: 10 });
+});
+
+test('a rolling upgrade keeps the placement of a cluster that 0.6.0 founded', () => {
+  assertUpgradeMovesNothing(foundedByOldRelease());
 });
 
 test('old and new controllers that take turns during a growth come to rest', async () => {
@@ -72,32 +86,11 @@ test('old and new controllers that take turns during a growth come to rest', asy
 
 test('a cluster that 0.6.0 founded spreads each topic when it grows', () => {
   for (const size of [4, 5, 6, 9]) {
-    const world = grownCluster({ sizes: [3] }, OldController);
+    const world = foundedByOldRelease();
     world.newController();
     startNodes(world, size);
     world.settle();
     assertSpreadAsFounded(world, grownCluster({ sizes: [size] }));
-  }
-});
-
-test('the controllers of 0.7.0 and today move no replica back and forth while a disk is full', async () => {
-  const { dist } = unpackRelease('87ad01de');
-  const previous: typeof released = await import(
-    join(dist, 'broker/core/controller/controller.js')
-  );
-  const world = new DiskClusterModel(['n1', 'n2', 'n3']);
-  world.featureLevel = pausedReplicasFeatureLevel - 1;
-  world.fill('n3');
-  world.pass(minute);
-  world.live('n4');
-  world.rest();
-
-  const placement = () => world.all.map(({ replicas }) => replicas.toSorted());
-  const before = placement();
-  for (const Type of [previous.Controller, Controller, previous.Controller]) {
-    world.newController(Type);
-    world.rest();
-    assert.equal(placement(), before);
   }
 });
 

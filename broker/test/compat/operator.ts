@@ -19,7 +19,6 @@ export type ThreeNodes = readonly [ServedNode, ServedNode, ServedNode];
 interface Upgrade {
   /** The release that the nodes start with. */
   readonly release: Release;
-  readonly mqtt: boolean;
   /**
    * A text in the last words of that release when the feature level is too high. No node may end
    * with other words.
@@ -32,14 +31,9 @@ interface Upgrade {
  * before that.
  */
 function isEnough({ deliveries }: History, devices: MqttWorkload | undefined): boolean {
-  if (deliveries.length <= 500) {
-    return false;
-  }
-  if (devices === undefined) {
-    return true;
-  }
   const keyed = deliveries.filter(({ group }) => group === 'keyed');
-  return keyed.length > 100 && devices.flows.every(({ sent }) => sent.length >= 100);
+  const haveDevicesSent = devices!.flows.every(({ sent }) => sent.length >= 100);
+  return deliveries.length > 500 && keyed.length > 100 && haveDevicesSent;
 }
 
 /**
@@ -47,7 +41,7 @@ function isEnough({ deliveries }: History, devices: MqttWorkload | undefined): b
  * crashes.
  */
 export async function operateUnderLoad(
-  { release, mqtt, refusal }: Upgrade,
+  { release, refusal }: Upgrade,
   steps: (operator: Operator, nodes: ThreeNodes) => Promise<void>,
 ): Promise<FaultReport> {
   const logLines: string[] = [];
@@ -67,7 +61,7 @@ export async function operateUnderLoad(
     isSmall: !isFullMatrix,
     isEnough,
     release,
-    mqtt,
+    mqtt: true,
     plan: { faults: [fault] },
     log: (text) => logLines.push(text),
   });
@@ -181,16 +175,6 @@ export class Operator {
         );
       }
     }
-  }
-
-  /**
-   * Creates a queue with a description, which needs level 2. Resolves with the description or the
-   * refusal.
-   */
-  describeQueue(node: ServedNode): Promise<string> {
-    const create = (call: Call, name: string) =>
-      call('POST', '/v1/queues', { name, description: 'accepted' });
-    return this.use(node, create).then(({ options }) => options.description, String);
   }
 
   #callAt(node: ServedNode): Call {

@@ -1,6 +1,4 @@
 import { once } from 'node:events';
-import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import protobuf from 'protobufjs/minimal.js';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -8,24 +6,23 @@ import type { GrpcPeerNetwork } from '../../peers/grpc-peer-network.ts';
 import { streamsOpenedBy } from '../../peers/test/opened-streams.ts';
 import { introduceAll, startPeer, stopPeer, type TestPeer } from '../../peers/test/with-peers.ts';
 import { waitUntil } from '../rig/wait-until.ts';
-import { unpackRelease } from './releases.ts';
+import { importReleased, previousRelease } from './releases.ts';
 
 const settings = {
   heartbeatMs: 60_000,
   connectMs: 60_000,
   lateResponseMs: 60_000,
-  lateAnswerMs: 60_000, // its name in 0.6.0
 };
 
-/** Loads the network of 0.6.0, the last release without call streams. */
+/** Loads the network of the previous release. */
 async function loadOldNetwork(): Promise<typeof GrpcPeerNetwork> {
   // Its generated messages would otherwise replace those of this release.
   for (const name of Object.keys(protobuf.roots)) {
     delete protobuf.roots[name];
   }
 
-  const path = join(unpackRelease('3654ef45').dist, 'broker/replication/grpc-peer-network.js');
-  return (await import(pathToFileURL(path).href)).GrpcPeerNetwork;
+  const path = 'broker/peers/grpc-peer-network.js';
+  return (await importReleased<{ GrpcPeerNetwork: typeof GrpcPeerNetwork }>(path)).GrpcPeerNetwork;
 }
 
 /** Makes a plain call and a cancelled one, and checks both responses. */
@@ -43,7 +40,7 @@ async function callTwice(caller: TestPeer, callee: TestPeer, to: string): Promis
   assert.is(await caller.network.call(to, { type: 'catalogEnd' }, controller.signal), 7);
 }
 
-test('calls work in both directions while a peer changes between 0.6.0 and this release', async () => {
+test(`calls work in both directions while a peer changes between ${previousRelease.version} and this release`, async () => {
   const OldNetwork = await loadOldNetwork();
   const a = await startPeer('a', { settings });
   let b = await startPeer('b', { settings });
@@ -64,7 +61,7 @@ test('calls work in both directions while a peer changes between 0.6.0 and this 
       await callTwice(a, b, 'b');
       await callTwice(b, a, 'a');
       const opened = await streamsOpenedBy(() => callTwice(a, b, 'b'));
-      assert.equal(opened, Network === OldNetwork ? ['Ask', 'AskWhileWanted'] : []);
+      assert.equal(opened, []);
       assert.not(b.logged.some(({ level }) => level === 'error'));
     }
   } finally {

@@ -1,10 +1,9 @@
-// Programs written against older commits run with today's SDK and node.
+// The example programs of the previous release run with today's SDK and node.
 import { test } from 'uvu';
 import { testExamples } from '../../../examples/test/example-scenarios.ts';
-import { frozenProgram, testFeatures } from './frozen-programs.ts';
-import { newestRelease } from './releases.ts';
+import { previousRelease, releasedExample } from './releases.ts';
 
-testExamples("old programs with today's SDK", frozenProgram);
-await testFeatures("today's SDK", { dist: 'dist', entry: 'client', upTo: newestRelease });
+// In this clone, `chasqui-client` is today's SDK.
+testExamples(`programs of ${previousRelease.version} with today's SDK`, releasedExample);
 
 test.run();

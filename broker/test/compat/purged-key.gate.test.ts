@@ -1,4 +1,4 @@
-// A program of 0.6.0 purges an SQS FIFO queue, and then sends to the key of a purged message.
+// A program purges an SQS FIFO queue, and then sends to the key of a purged message.
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { withSqsNode } from '../sqs/sqs-node.ts';

@@ -1,42 +1,25 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
 
-/**
- * The commits whose compiled packages are kept here, each with the highest feature level that it
- * supports.
- */
-const featureLevels = {
-  '1e71801': 1,
-  c4bb6b09: 4,
-  e2a567f4: 5,
-  '8cfcedac': 6,
-  '53d98636': 7,
-  dbfc4a4f: 8,
-  '3654ef45': 9,
-  '87ad01de': 10,
-  '2de6c24a': 11,
-  e83e3f80: 11,
-} as const;
-
-export type Commit = keyof typeof featureLevels;
-
-/** The commits of all releases, oldest first. */
-export const releases = Object.keys(featureLevels) as Commit[];
-export const newestRelease = releases.at(-1)!;
+/** The release whose nodes, SDK, commands and plugins must work with today's code. */
+export const previousRelease = { commit: 'e83e3f80', version: '0.9.0', featureLevel: 11 } as const;
 
 export interface Release {
   /** The package's directory `dist`: commands, SDK, node and examples. */
   readonly dist: string;
   /** The path of its command `chasqui`. */
   readonly program: string;
+  /** The highest feature level that it supports. */
   readonly featureLevel: number;
 }
 
-/** Unpacks the compiled package of a commit, once. */
-export function unpackRelease(commit: Commit): Release {
-  // Inside `node_modules`, its programs find the packages that they import. `prom-client` is a
-  // devDependency only for them.
+/** Unpacks the compiled package of the previous release, once. */
+export function unpackRelease(): Release {
+  const { commit, featureLevel } = previousRelease;
+  // The archive has only the libraries that today's code uses in another version. Inside
+  // `node_modules`, its programs find the others.
   const unpacked = `node_modules/.release-${commit}`;
   if (!existsSync(unpacked)) {
     const directory = mkdtempSync(`${unpacked}-`);
@@ -51,15 +34,26 @@ export function unpackRelease(commit: Commit): Release {
       }
     }
   }
-  const dist = join(process.cwd(), unpacked, 'package', 'dist');
-  return { dist, program: join(dist, 'tui', 'main.js'), featureLevel: featureLevels[commit] };
+  const dist = resolve(unpacked, 'package', 'dist');
+  return { dist, program: join(dist, 'tui', 'main.js'), featureLevel };
 }
 
-/** Writes the source of a commit from git into `directory`. */
-export function exportSource(commit: string, directory: string): void {
-  const archive = join(directory, 'source.tar');
-  mkdirSync(directory, { recursive: true });
-  execFileSync('git', ['archive', '--output', archive, commit]);
-  execFileSync('tar', ['-xf', archive, '-C', directory]);
-  rmSync(archive);
+/** Imports a module of the previous release. `path` is relative to its `dist`. */
+export const importReleased = <Module>(path: string): Promise<Module> =>
+  import(pathToFileURL(join(unpackRelease().dist, path)).href);
+
+/** The path of a compiled example of the previous release. */
+export const releasedExample = (name: string): string =>
+  join(unpackRelease().dist, 'examples', name, `${name}.js`);
+
+/**
+ * Copies an example of the previous release, and makes the copy import `module` in place of the
+ * package `specifier`. Returns the copy's path.
+ */
+export function releasedExampleWith(name: string, specifier: string, module: string): string {
+  const original = releasedExample(name);
+  const copy = original.replace(/\.js$/, '.copy.js');
+  const url = JSON.stringify(pathToFileURL(module).href);
+  writeFileSync(copy, readFileSync(original, 'utf8').replaceAll(`'${specifier}'`, url));
+  return copy;
 }

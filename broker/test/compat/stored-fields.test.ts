@@ -6,7 +6,7 @@ import { pathToFileURL } from 'node:url';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { supportedFeatureLevel } from '../../../proto/log/feature-level.ts';
-import { newestRelease, unpackRelease } from './releases.ts';
+import { previousRelease, unpackRelease } from './releases.ts';
 import {
   fieldsOfOptions,
   fieldsOfProto,
@@ -46,14 +46,14 @@ async function compiledFields(dist: string): Promise<string[]> {
   );
 }
 
-test("the list of the released levels has exactly what the newest release's package knows", async () => {
-  const { dist, featureLevel } = unpackRelease(newestRelease);
+test("the list of the released levels has exactly what the previous release's package knows", async () => {
+  const { dist, featureLevel } = unpackRelease();
   const options = fieldsOfOptions(await loadOptionTables(dist)).map(({ id }) => id);
   const asCompiled = (id: string) =>
     id.replace(/ = .*/, '').replace(/_([a-z])/g, (_, letter) => letter.toUpperCase());
   const known = [...(await compiledFields(dist)), ...options];
   const listed = Object.values(released).flat().map(asCompiled);
-  const advice = `released-levels.json must list what commit ${newestRelease} stores. It changes only at a release.`;
+  const advice = `released-levels.json must list what ${previousRelease.version} stores. It changes only at a release.`;
   assert.equal(listed.toSorted().join('\n'), known.toSorted().join('\n'), advice);
   assert.is(Object.keys(released).length, featureLevel, advice);
 });

@@ -3,7 +3,7 @@ import { supportedFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { ServedNode } from '../faults/cluster/served-node.ts';
 import { useDiagnosis, useQueue, useTopic } from './forwarded-calls.ts';
 import { type Operator, operateUnderLoad, type ThreeNodes } from './operator.ts';
-import type { Release } from './releases.ts';
+import { type Release, unpackRelease } from './releases.ts';
 
 const refusal = `feature level ${supportedFeatureLevel}`;
 
@@ -109,12 +109,13 @@ async function expectNewLevel(operator: Operator, nodes: ThreeNodes, old: Releas
 }
 
 /**
- * Takes three nodes of an old release through the steps, under MQTT sessions, a schedule and key
- * order.
+ * Takes three nodes of the previous release through the steps, under MQTT sessions, a schedule and
+ * key order. Programs with the SDK of each release stay connected.
  */
-export async function runUnderLoad(old: Release, steps: readonly Step[]): Promise<void> {
+export async function runUnderLoad(steps: readonly Step[]): Promise<void> {
+  const old = unpackRelease();
   const { history, mqtt } = await operateUnderLoad(
-    { release: old, mqtt: true, refusal },
+    { release: old, refusal },
     async (operator, nodes) => {
       for (const step of steps) {
         await step(operator, nodes, old);

@@ -41,7 +41,7 @@ async function liveThrough(year: Year, event: (year: Year) => Promise<unknown>):
   console.log(`${event.name}: ${Math.round((performance.now() - startedAt) / 1000)} s`);
 }
 
-test('servers of 0.7.0 live through a year of upgrades, certificates and losses, and keep every message', () =>
+test('servers of the previous release live through a year of upgrades, certificates and losses, and keep every message', () =>
   withServers(['prepared', 'prepared', 'prepared'], async (laptop) => {
     await setUpOldRelease(laptop);
     const year = { laptop, ledger: await Ledger.open(laptop) };

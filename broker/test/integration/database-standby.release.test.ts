@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { openStorage } from '../../../storage-adapters/open-storage.ts';
 import { connect } from '../../../tui/client/client.ts';
-import { unpackRelease } from '../compat/releases.ts';
+import { previousRelease, unpackRelease } from '../compat/releases.ts';
 import {
   type DatabaseRig,
   databasePackages,
@@ -203,7 +203,7 @@ const rules = {
 
 /** Deploys ten times as a hosting platform does, while a producer and a worker run. */
 async function deployTenTimes(serve: Serve, store: string): Promise<void> {
-  let node = await (await serve(store, [], unpackRelease('dbfc4a4f'))).ready();
+  let node = await (await serve(store, [], unpackRelease())).ready();
   const token = await registerUser(node.address);
   await withProxy(node.address, async (router) => {
     await using chasqui = await connect({ nodes: router.address, token, onOutage() {} });
@@ -255,21 +255,22 @@ for (const [name, withServer] of Object.entries(databases)) {
   test(`a frozen node without a standby goes on after ${name} has ended its session`, () =>
     withServer((server) => withPair(server, survivesEndedSession)));
 
-  test(`the SDK loses no job and reports no error through ten deploys on ${name}, the first from 0.5.0`, () =>
+  test(`the SDK loses no job and reports no error through ten deploys on ${name}, the first from ${previousRelease.version}`, () =>
     withServer(async (server) => {
       const store = server.url(await server.createDatabase());
       await withServe((serve) => deployTenTimes(serve, store));
     }));
 
-  test(`a deploy on ${name} can go back to 0.5.0 while the feature level is held`, () =>
+  test(`a deploy on ${name} can go back to ${previousRelease.version} while the feature level is held`, () =>
     withServer((server) =>
       withServe(async (serve) => {
         const store = server.url(await server.createDatabase());
-        const newer = await (await serve(store, ['--max-feature-level=8'])).ready();
+        const hold = `--max-feature-level=${previousRelease.featureLevel}`;
+        const newer = await (await serve(store, [hold])).ready();
         const token = await registerUser(newer.address);
         await newer.stop();
 
-        const older = await (await serve(store, [], unpackRelease('dbfc4a4f'))).ready();
+        const older = await (await serve(store, [], unpackRelease())).ready();
         assert.is(await post(older, token, '/v1/queues', { name: 'jobs' }), 201);
       }),
     ));

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { partitionOfQueue } from '../../../proto/log/partition-hash.ts';
-import { unpackRelease } from '../compat/releases.ts';
+import { previousRelease, unpackRelease } from '../compat/releases.ts';
 import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 import { withMariadb } from '../rig/databases/with-mysql.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
@@ -37,9 +37,9 @@ async function waitForDeletions(operator: Operator): Promise<void> {
 const assignedTo = (name: string, placement: string[][]) =>
   [1, 2, 3, 4].filter((partition) => placement[partition]!.includes(name));
 
-test('an upgrade moves nothing, and deletes the replicas that a growth of 0.6.0 left behind', () =>
+test(`an upgrade moves nothing, and deletes the moved replicas that ${previousRelease.version} has kept`, () =>
   withOperator(async (operator) => {
-    operator.program = unpackRelease('3654ef45').program;
+    operator.program = unpackRelease().program;
     await operator.found(3);
     {
       await using client = await operator.client();
@@ -77,9 +77,9 @@ test('an upgrade moves nothing, and deletes the replicas that a growth of 0.6.0 
     await operator.expectAll();
   }));
 
-test('a cluster that is half upgraded from 0.6.0 grows under load, and deletes no replica yet', () =>
+test(`a cluster that is half upgraded from ${previousRelease.version} grows under load`, () =>
   withOperator(async (operator) => {
-    const old = unpackRelease('3654ef45').program;
+    const old = unpackRelease().program;
     operator.program = old;
     await operator.found(3);
     operator.program = undefined;
@@ -100,7 +100,6 @@ test('a cluster that is half upgraded from 0.6.0 grows under load, and deletes n
       const unsettled = payloads.filter((payload) => !settled.has(payload));
       assert.equal(await operator.waiting(queue), unsettled.sort(), queue);
     }
-    assert.not.match(operator.node('n1').output, 'replica_deleted');
   }));
 
 test('a node on MariaDB deletes its moved replicas, and a later recovery is safe', () =>

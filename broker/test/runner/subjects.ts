@@ -5,8 +5,7 @@
  * workflow, and a subject that outgrows its budget must be split.
  */
 const patterns = {
-  'old-clusters': /skipped-releases/,
-  upgrades: /\/compat\/|old-node/,
+  upgrades: /\/compat\//,
   diagnosis: /diagnosis|incident/,
   faults: /\/faults\//,
   recovery: /\/recovery\/|\/failure-matrix\//,

@@ -13,7 +13,7 @@ import Database from 'better-sqlite3';
 import * as assert from 'uvu/assert';
 import { readStorageId } from '../../../broker/admin/open-stopped-store.ts';
 import { restoreStore } from '../../../broker/admin/restore-store.ts';
-import { newestRelease, unpackRelease } from '../../../broker/test/compat/releases.ts';
+import { unpackRelease } from '../../../broker/test/compat/releases.ts';
 import { withServe } from '../../../broker/test/rig/databases/database-nodes.ts';
 import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-directory.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
@@ -188,7 +188,7 @@ testEach(
   'the previous release runs during a backup, reads it, and refuses an unfinished restore',
   async (backedUp) => {
     const { server, directory, data, file } = backedUp;
-    const { program } = unpackRelease(newestRelease);
+    const { program } = unpackRelease();
     const store = server.url(await server.createDatabase());
     const storeArgs = ['--store', store, '--data', data];
     const old = join(directory, 'old.db');
@@ -207,11 +207,8 @@ testEach(
       }
 
       await interruptRestore({ ...backedUp, store, file });
-      // Release 0.7.0 does not know the marker, and quotes it as the name of a migration.
-      for (const release of [unpackRelease(newestRelease), unpackRelease('87ad01de')]) {
-        const { said } = await (await serve(store, [], { program: release.program })).exit();
-        assert.match(said, /restore .*is unfinished.* run chasqui storage restore/);
-      }
+      const { said } = await (await serve(store, [], { program })).exit();
+      assert.match(said, /restore .*is unfinished.* run chasqui storage restore/);
 
       await succeed('restore', old, ...storeArgs);
       await (await serve(store, [], { data, program })).ready();

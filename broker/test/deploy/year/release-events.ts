@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { supportedFeatureLevel } from '../../../../proto/log/feature-level.ts';
+import { previousRelease } from '../../compat/releases.ts';
 import { runCommands } from '../../readme/run-commands.ts';
 import { waitUntil } from '../../rig/wait-until.ts';
 import { commandsOf, follow, installing, outputOf, provision } from '../follow-guide.ts';
@@ -12,11 +13,10 @@ import { listedAddresses, onLaptop, onServers, readCluster } from './listed-serv
 import { createOldClone } from './old-clone.ts';
 import { followUnderLoad, type Year } from './year.ts';
 
-const oldRelease = { commit: '87ad01de', version: '0.7.0', level: 10 } as const;
 const newVersion: string = JSON.parse(readFileSync('package.json', 'utf8')).version;
 
 const settingsFile = '/etc/chasqui/chasqui.env';
-const hold = `CHASQUI_NODE_MAX_FEATURE_LEVEL=${oldRelease.level}`;
+const hold = `CHASQUI_NODE_MAX_FEATURE_LEVEL=${previousRelease.featureLevel}`;
 
 /** A setting that the operator adds after the upgrade. */
 const newSetting = 'CHASQUI_NODE_QUEUE_METRICS=123';
@@ -38,14 +38,14 @@ const loadedSettings = (laptop: Laptop, pattern: string) =>
     `grep -z '${pattern}' /proc/$(systemctl show -P MainPID chasqui)/environ | tr '\\0' '\\n'`,
   );
 
-/** Sets the servers up with the script and the archive of 0.7.0, and logs the laptop in. */
+/** Sets the servers up with the script of the previous release, and logs the laptop in. */
 export async function setUpOldRelease(laptop: Laptop): Promise<void> {
   const script = 'deploy/provision.sh';
-  const oldScript = join(createOldClone(laptop.env.HOME!, oldRelease.commit), script);
+  const oldScript = join(createOldClone(laptop.env.HOME!), script);
   const withOldScript = (text: string) => text.replace(script, oldScript);
 
   await runCommands(laptop.shell, commandsOf('Three machines'), withOldScript, installing);
-  await checkRelease(laptop, oldRelease.version, oldRelease.level);
+  await checkRelease(laptop, previousRelease.version, previousRelease.featureLevel);
 }
 
 /** Edits the settings of two servers by hand, and runs today's script for the first time. */
@@ -64,16 +64,16 @@ export async function takeOverServers({ laptop, ledger }: Year): Promise<void> {
   const [copies] = await onServers(laptop, `grep -rl ${value} /etc/chasqui`, [second]);
   assert.not(copies!.split('\n').includes(settingsFile), 'the edit is still in use');
   await onServers(laptop, `grep -x ${hold} ${settingsFile}`, [first]);
-  await checkRelease(laptop, oldRelease.version, oldRelease.level);
+  await checkRelease(laptop, previousRelease.version, previousRelease.featureLevel);
 }
 
-/** Backs up the servers of 0.7.0, and upgrades them. */
+/** Backs up the servers of the previous release, and upgrades them. */
 export async function upgrade(year: Year): Promise<void> {
   const { laptop } = year;
 
   await followUnderLoad(year, 'Upgrade');
 
-  await checkRelease(laptop, newVersion, oldRelease.level);
+  await checkRelease(laptop, newVersion, previousRelease.featureLevel);
   assert.equal(await loadedSettings(laptop, hold), [hold, hold, hold]);
 }
 
@@ -87,7 +87,7 @@ export async function interruptUpgrade({ laptop, ledger }: Year): Promise<void> 
     await runProvision(laptop, 'upgrade');
   });
 
-  await checkRelease(laptop, newVersion, oldRelease.level);
+  await checkRelease(laptop, newVersion, previousRelease.featureLevel);
 }
 
 /** Changes the settings during the hold. The level must stay. */
@@ -96,7 +96,7 @@ export async function addSetting({ laptop, ledger }: Year): Promise<void> {
 
   await ledger.sendDuring(() => outputOf(laptop.shell, provision));
 
-  await checkRelease(laptop, newVersion, oldRelease.level);
+  await checkRelease(laptop, newVersion, previousRelease.featureLevel);
   assert.equal(await loadedSettings(laptop, newSetting), [newSetting, newSetting, newSetting]);
 }
 
@@ -104,13 +104,13 @@ export async function addSetting({ laptop, ledger }: Year): Promise<void> {
 export const readUnitsAndSettings = (laptop: Laptop): Promise<string[]> =>
   onServers(laptop, `systemctl cat chasqui; grep -vx ${hold} ${settingsFile}`);
 
-/** Goes back to 0.7.0. `before` is the result of `readUnitsAndSettings` before the upgrade. */
+/** Undoes the upgrade. `before` is the result of `readUnitsAndSettings` before it. */
 export async function rollBack(year: Year, before: readonly string[]): Promise<void> {
   const { laptop } = year;
 
   await followUnderLoad(year, 'Roll back');
 
-  await checkRelease(laptop, oldRelease.version, oldRelease.level);
+  await checkRelease(laptop, previousRelease.version, previousRelease.featureLevel);
   assert.equal(await readUnitsAndSettings(laptop), before);
   assert.equal(await loadedSettings(laptop, newSetting), ['', '', '']);
   await onLaptop(laptop, `sed -i /^${newSetting}/d deploy/chasqui.env`);

@@ -1,6 +1,7 @@
 import { appendFileSync, closeSync, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Release } from '../../compat/releases.ts';
+import type * as sdk from '../../../../tui/client/client.ts';
+import { importReleased, type Release } from '../../compat/releases.ts';
 import { missingSlowDisks } from '../../rig/disks/slow-disk.ts';
 import { type SendStats, slownessOf } from '../../rig/neighbour.ts';
 import { longPatienceMs, patienceMs, slowly, waitUntil } from '../../rig/wait-until.ts';
@@ -40,7 +41,7 @@ export interface FaultSettings {
    * only before each fault.
    */
   readonly isSmall?: boolean;
-  /** An older release that the nodes start with. */
+  /** The previous release, if the nodes start with it. The programs then use its SDK too. */
   readonly release?: Release;
   /**
    * The faults to inject: a fixed sequence, or random ones for `stormMs`. With `apart`, they never
@@ -76,11 +77,8 @@ export interface FaultReport {
   readonly neighbour: SendStats | undefined;
   /** A line with the counts of the MQTT clients, if there were any. */
   readonly mqtt: string | undefined;
-  /**
-   * The judgement of the programs' progress. Undefined in an upgrade, because older nodes let their
-   * clients stall.
-   */
-  readonly stalls: StallWatch | undefined;
+  /** The judgement of the programs' progress. */
+  readonly stalls: StallWatch;
   readonly seconds: number;
   /** The directory with the nodes' logs and data. It is kept only if the test found an anomaly. */
   readonly directory: string | undefined;
@@ -187,7 +185,7 @@ interface Weathered {
   readonly storm: Storm;
   readonly history: History;
   readonly mqtt: string | undefined;
-  readonly stalls: StallWatch | undefined;
+  readonly stalls: StallWatch;
   readonly healing: readonly Anomaly[];
   readonly healedMs: number;
   readonly neighbour: SendStats | undefined;
@@ -198,23 +196,18 @@ async function weather(
   settings: FaultSettings,
   logLine: (text: string) => void,
 ): Promise<Weathered> {
-  const { seed, plan, mqtt, release, sharesMachine, isSmall, isEnough = () => true } = settings;
+  const { seed, plan, mqtt, sharesMachine, isSmall, isEnough = () => true } = settings;
   const { partitions, readDelayMs } = scaleOf(settings);
   const random = new Random(seed);
   const { healedMs, decidedMs, sendDelayMs, stallMs } = timingsOf(settings);
   await cluster.start();
-  const workload = new Workload(
-    cluster.client,
-    partitions,
-    random.fork(),
-    release?.featureLevel !== 1,
-  );
+  const workload = new Workload(cluster.client, partitions, random.fork());
   await workload.create();
   const devices = mqtt ? mqttWorkloadOf(cluster, settings) : undefined;
   await devices?.start();
-  await using programs = release === undefined ? await programsOf(cluster, partitions) : undefined;
-  await programs?.start(longPatienceMs);
-  const stalls = programs && new StallWatch(programs.progress, stallMs);
+  await using programs = await programsOf(cluster, settings);
+  await programs.start(longPatienceMs);
+  const stalls = new StallWatch(programs.progress, stallMs);
   logLine('the cluster serves, and its clients begin');
   const storm = new Storm(cluster, stalls, logLine);
   await storm.map.refresh();
@@ -239,9 +232,9 @@ async function weather(
     await waitUntil('the clients have done enough', hasDoneEnough, slowly);
   }
   if (healing.length === 0) {
-    await stalls?.expectProgress('after the last fault');
+    await stalls.expectProgress('after the last fault');
   }
-  healing.push(...(stalls?.anomalies ?? []), ...((await programs?.finish(healedMs)) ?? []));
+  healing.push(...stalls.anomalies, ...(await programs.finish(healedMs)));
   const neighbour = sharesMachine ? undefined : await measureNeighbour(cluster.client);
   const slow = neighbour && slownessOf(neighbour);
   if (slow !== undefined) {
@@ -268,8 +261,6 @@ async function weather(
 function mqttWorkloadOf(cluster: FaultCluster, settings: FaultSettings): MqttWorkload {
   return new MqttWorkload({
     login: mqttLogin,
-    isOld: (url: string) =>
-      cluster.nodes.some((node) => node.mqttAddress === url && node.release !== undefined),
     urls: () => cluster.nodes.flatMap(({ mqttAddress }) => mqttAddress ?? []),
     random: new Random(settings.seed + 1),
     levels: [0, 1, 2],
@@ -281,9 +272,15 @@ function mqttWorkloadOf(cluster: FaultCluster, settings: FaultSettings): MqttWor
  * Creates programs with the SDK and mqtt.js. They use as many partitions as there are nodes, so
  * each node leads some.
  */
-async function programsOf({ client, nodes }: FaultCluster, partitions: number): Promise<Programs> {
+async function programsOf(
+  { client, nodes }: FaultCluster,
+  settings: FaultSettings,
+): Promise<Programs> {
   const used = nodes.map((_, index) => index + 1);
-  return new Programs(nodes, await createResources(client, used, partitions), programDelayMs);
+  const resources = await createResources(client, used, scaleOf(settings).partitions);
+  const previousSdk =
+    settings.release && (await importReleased<typeof sdk>('tui/client/client.js'));
+  return new Programs(nodes, resources, programDelayMs, previousSdk?.connect);
 }
 
 async function follow(storm: Storm, random: Random, faults: readonly Fault[]): Promise<void> {

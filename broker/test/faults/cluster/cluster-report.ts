@@ -28,7 +28,7 @@ export function describeReport(report: FaultReport): string[] {
     `  replicas moved ${report.replicas.moved}, deleted after a move ${report.replicas.deleted}`,
     ...(report.neighbour === undefined ? [] : [`  ${describeSends(report.neighbour)}`]),
     ...(report.mqtt === undefined ? [] : [`  ${report.mqtt}`]),
-    ...(report.stalls === undefined ? [] : [describeStalls(report.stalls)]),
+    describeStalls(report.stalls),
     ...anomalyLines(anomalies.map(({ kind }) => kind)),
     ...outageTable(report),
   ];

@@ -43,7 +43,7 @@ test('the SDK, mqtt.js and REST clients work on while one link or machine is bro
     `${logLines.join('\n')}\nlogs and data are in ${report.directory}`,
   );
   assert.is(report.faults.length, faults.length);
-  assert.ok(report.stalls!.judged > names.length, 'the progress of the clients was judged');
+  assert.ok(report.stalls.judged > names.length, 'the progress of the clients was judged');
 });
 
 test.run();

@@ -41,7 +41,7 @@ export interface ClusterShape {
   readonly servers?: number;
   /** The first two nodes keep their stores in PostgreSQL and MariaDB. */
   readonly databases: boolean;
-  /** An older release that the nodes start with. */
+  /** The previous release, if the nodes start with it. */
   readonly release?: Release | undefined;
 }
 
@@ -166,8 +166,8 @@ export class FaultCluster {
         '--min-in-sync',
         '2',
         ...(this.network === undefined ? [] : ['--insecure', '--registration', 'open']),
-        // Older releases do not know this option.
-        ...(this.#shape.release ? [] : ['--keep-moved-replicas', `${keepMovedReplicasMs}ms`]),
+        '--keep-moved-replicas',
+        `${keepMovedReplicasMs}ms`,
       ],
       ended: (ended, how) => this.#log(`${ended} ended by itself: ${how}`),
     });

@@ -1,12 +1,6 @@
 import { waitUntil } from '../../rig/wait-until.ts';
 import type { Anomaly } from './checks/anomaly.ts';
-import {
-  oldNodeSuffix,
-  type Qos,
-  type Roaming,
-  RoamingClient,
-  willTopic,
-} from './roaming-client.ts';
+import { type Qos, type Roaming, RoamingClient, willTopic } from './roaming-client.ts';
 
 export interface MqttLoad extends Omit<Roaming, 'cuts' | 'owedWills'> {
   readonly levels: readonly Qos[];
@@ -123,9 +117,7 @@ export class MqttWorkload {
       }
     };
     report('lost', this.#wills, without(this.shared.owedWills, this.#wills.received));
-    // A stalled node of release 0.2.0 can record a CONNECT twice, and its will is then sent twice.
-    const ownWills = this.#wills.received.filter((will) => !will.endsWith(oldNodeSuffix));
-    report('doubled', this.#wills, repeated(ownWills));
+    report('doubled', this.#wills, repeated(this.#wills.received));
     for (const client of this.#clients) {
       if (client.hasLostSession) {
         report('lost', client, ['its session']);

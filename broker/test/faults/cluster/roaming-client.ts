@@ -10,8 +10,6 @@ export interface Roaming {
   readonly login: { readonly username: string; readonly password: Buffer };
   /** Lists the MQTT listeners that may be up. */
   urls(): readonly string[];
-  /** Whether the listener at this URL belongs to an earlier release. */
-  isOld?(url: string): boolean;
   readonly random: Random;
   /** The connection is cut in place of every so many packets of one type and direction. */
   readonly cutEvery: number;
@@ -22,8 +20,6 @@ export interface Roaming {
 }
 
 export const willTopic = 'wills';
-/** The end of a will whose CONNECT went to a node of an earlier release. */
-export const oldNodeSuffix = ' at an old node';
 const windowMax = 100;
 /** A node counts as frozen after this silence. It may take longer to respond to a CONNECT. */
 const silenceMs = { connected: 5_000, connecting: 20_000 };
@@ -115,7 +111,7 @@ export class RoamingClient {
   async #connect(url: string): Promise<void> {
     const { hostname: host, port } = new URL(url);
     const socket = connect({ host, port: Number(port), noDelay: true });
-    const text = `${this.id}/${++this.#connections}${this.#shared.isOld?.(url) ? oldNodeSuffix : ''}`;
+    const text = `${this.id}/${++this.#connections}`;
     let lastSeenAt = performance.now();
     const parser = codec.parser().on('packet', (packet) => {
       lastSeenAt = performance.now();

@@ -48,7 +48,7 @@ export class ServedNode {
   slowDisk: SlowDisk | undefined;
   /** The clock of the node's machine for its next start. */
   wrongClock: WrongClock | undefined;
-  /** An older release to run at the node's next start. */
+  /** The previous release, if it is to run at the node's next start. */
   release: Release | undefined;
   /** Further options of `serve` for the node's next start. */
   ownOptions: readonly string[] = [];
@@ -131,11 +131,9 @@ export class ServedNode {
       this.url,
       '--peer-listen',
       `${host}:${ports.peer}`,
+      '--listen',
+      `mqtt://${host}:${ports.mqtt}`,
     ];
-    // The first release has no MQTT.
-    if (this.release?.featureLevel !== 1) {
-      addressArgs.push('--listen', `mqtt://${host}:${ports.mqtt}`);
-    }
     const program = this.release?.program ?? ownProgram;
     const [first, ...args] = [...command, process.execPath, program, 'serve', '--node', name];
     const output = openSync(log, 'a');

@@ -28,7 +28,7 @@ export class Storm {
   readonly #taken = new Set<string>();
   /** The faults that have begun, and are not undone yet. */
   readonly #active = new Set<Promise<boolean>>();
-  readonly #stalls: StallWatch | undefined;
+  readonly #stalls: StallWatch;
   /**
    * The time after which a fault should have ended, so that a majority of the nodes works again.
    */
@@ -39,7 +39,7 @@ export class Storm {
 
   constructor(
     cluster: FaultCluster,
-    stalls: StallWatch | undefined,
+    stalls: StallWatch,
     log: (text: string) => void,
     overdueMs = 180_000,
   ) {
@@ -107,7 +107,7 @@ export class Storm {
    */
   async injectAlone(fault: Fault, random: Random): Promise<boolean> {
     await this.#activeFaultsEnd();
-    if (this.#stalls !== undefined && (await this.healthy())) {
+    if (await this.healthy()) {
       await this.#stalls.expectProgress('a healthy cluster');
       this.#isAlone = true;
     }
@@ -123,7 +123,7 @@ export class Storm {
   async #activeFaultsEnd(): Promise<void> {
     const ended = Promise.all(this.#active).then(() => true);
     while (!(await Promise.race([ended, this.hold(this.#overdueMs).then(() => this.isOver)]))) {
-      await this.#stalls?.expectProgress('faults that should have ended');
+      await this.#stalls.expectProgress('faults that should have ended');
     }
     await ended;
   }
@@ -136,7 +136,7 @@ export class Storm {
     const { kind, detail, at } = this.faults.at(-1)!;
     await this.hold(ms);
     if (this.#isAlone) {
-      await this.#stalls!.expectProgress(`${kind}: ${detail}`, at);
+      await this.#stalls.expectProgress(`${kind}: ${detail}`, at);
     }
   }
 

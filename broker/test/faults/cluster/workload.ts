@@ -48,32 +48,22 @@ export class Workload {
   readonly #producers: readonly Producer[];
   readonly #consumers: readonly Consumer[];
   readonly #queues: readonly string[];
-  readonly #isCurrent: boolean;
-  readonly #results: ResultReader | undefined;
+  readonly #results: ResultReader;
   #running: Promise<unknown> = Promise.resolve();
 
-  /**
-   * `isCurrent` adds features that the first release lacks: delivery options, results and a
-   * schedule.
-   */
-  constructor(client: ClusterClient, partitions: number, random: Random, isCurrent: boolean) {
-    this.#isCurrent = isCurrent;
+  constructor(client: ClusterClient, partitions: number, random: Random) {
     this.#client = client;
     this.#queues = queueInEach(partitions);
     this.history = new History([
       ...this.#queues.map((name) => ({ name, kind: 'queue', isOrdered: true }) as const),
-      ...(isCurrent ? [keyedGroup] : []),
+      keyedGroup,
       ...subscriptions.map(
         ({ name }) => ({ name, kind: 'subscription', isOrdered: false }) as const,
       ),
     ]);
-    const streams = [
-      ...this.#queues.map(queueStream),
-      ...(isCurrent ? [keyedStream] : []),
-      topicStream(partitions),
-    ];
+    const streams = [...this.#queues.map(queueStream), keyedStream, topicStream(partitions)];
     const common = { client, history: this.history };
-    this.#results = isCurrent ? new ResultReader(client, this.history, keyed.name) : undefined;
+    this.#results = new ResultReader(client, this.history, keyed.name);
     this.#producers = streams.flatMap((stream) =>
       Array.from(
         { length: producersPerQueue },
@@ -94,12 +84,8 @@ export class Workload {
     for (const name of this.#queues) {
       await create(queuePaths.all, { name, ...options });
     }
-    if (this.#isCurrent) {
-      await create(queuePaths.all, { ...keyed, ...options });
-    }
-    if (this.#isCurrent) {
-      await createSchedule(this.#client);
-    }
+    await create(queuePaths.all, { ...keyed, ...options });
+    await createSchedule(this.#client);
     await create(topicPaths.all, topic);
     for (const { name, filter } of subscriptions) {
       await create(subscriptionPaths.one(name), { filter, ...options }, 'PUT');
@@ -116,7 +102,7 @@ export class Workload {
       ...sending,
       ...this.#consumers.map((consumer) => consumer.run(readDelayMs)),
     ]);
-    this.#results?.start(readDelayMs);
+    this.#results.start(readDelayMs);
   }
 
   /**
@@ -135,10 +121,8 @@ export class Workload {
   async drain(): Promise<void> {
     await Promise.all(this.#consumers.map((consumer) => consumer.drain(2 * options.leaseMs)));
     await this.#running;
-    await this.#results?.end();
-    if (this.#isCurrent) {
-      this.history.schedules.push(await endSchedule(this.#client));
-    }
+    await this.#results.end();
+    this.history.schedules.push(await endSchedule(this.#client));
   }
 
   /** Records the final message counts of each queue and subscription, as each node reports them. */

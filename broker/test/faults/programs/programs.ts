@@ -9,7 +9,7 @@ import type { ProgramContext } from './program.ts';
 import { Progress } from './progress.ts';
 import { repeatEvery } from './repeat-every.ts';
 import { startRestCalls } from './rest-calls.ts';
-import { SdkPrograms } from './sdk-programs.ts';
+import { type Connect, SdkPrograms } from './sdk-programs.ts';
 
 /** The queues and topics of the programs, and their token. */
 export type Resources = Pick<ProgramContext, 'queues' | 'topics' | 'token'>;
@@ -61,7 +61,12 @@ export class Programs implements AsyncDisposable {
   readonly #sdk: SdkPrograms;
 
   /** Each program sends one message to each queue or topic every `everyMs`. */
-  constructor(nodes: readonly ServedNode[], resources: Resources, everyMs: number) {
+  constructor(
+    nodes: readonly ServedNode[],
+    resources: Resources,
+    everyMs: number,
+    previousConnect?: Connect,
+  ) {
     this.#context = {
       ...resources,
       nodes,
@@ -72,7 +77,7 @@ export class Programs implements AsyncDisposable {
       },
       repeat: (step) => this.#timers.push(repeatEvery(everyMs, step)),
     };
-    this.#sdk = new SdkPrograms(this.#context);
+    this.#sdk = new SdkPrograms(this.#context, previousConnect);
   }
 
   /** Starts the programs, and waits until each has succeeded. */

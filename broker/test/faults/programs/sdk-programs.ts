@@ -2,17 +2,25 @@ import { type Chasqui, connect } from '../../../../tui/client/client.ts';
 import type { Anomaly } from '../cluster/checks/anomaly.ts';
 import type { ProgramContext } from './program.ts';
 
+export type Connect = typeof connect;
+
 /** Workers and senders that use the SDK with its default options. */
 export class SdkPrograms {
   readonly #context: ProgramContext;
+  /** The SDKs, by their names in reports. */
+  readonly #sdks = new Map([['SDK', connect]]);
   /** The numbers of the messages that were confirmed to a sender. */
   readonly #confirmed = new Set<number>();
   /** The ids with which each number has reached a worker. */
   readonly #ids = new Map<number, Set<string>>();
   #sent = 0;
 
-  constructor(context: ProgramContext) {
+  /** With `previousConnect`, each program also runs with the SDK of the previous release. */
+  constructor(context: ProgramContext, previousConnect?: Connect) {
     this.#context = context;
+    if (previousConnect !== undefined) {
+      this.#sdks.set('previous SDK', previousConnect);
+    }
   }
 
   async start(): Promise<void> {
@@ -20,11 +28,13 @@ export class SdkPrograms {
     const urls = nodes.map(({ url }) => url);
     // Without this hook, the SDK would print each outage.
     const onOutage = () => {};
-    const open = async (given: readonly string[]) =>
-      cleanup.use(await connect({ nodes: given, token, onOutage }));
-    this.#work(await open(urls));
-    this.#send(await open(urls), 'all addresses');
-    this.#send(await open(urls.slice(0, 1)), `the address of ${nodes[0]!.name}`);
+    for (const [sdk, connectTo] of this.#sdks) {
+      const open = async (given: readonly string[]) =>
+        cleanup.use(await connectTo({ nodes: given, token, onOutage }));
+      this.#work(await open(urls), sdk);
+      this.#send(await open(urls), `the ${sdk} and all addresses`);
+      this.#send(await open(urls.slice(0, 1)), `the ${sdk} and the address of ${nodes[0]!.name}`);
+    }
   }
 
   /**
@@ -44,12 +54,12 @@ export class SdkPrograms {
     ];
   }
 
-  #work(client: Chasqui): void {
+  #work(client: Chasqui, sdk: string): void {
     const { queues, track, cleanup } = this.#context;
     const stop = new AbortController();
     cleanup.defer(() => stop.abort());
     for (const queue of queues) {
-      const progress = track('workers', `the worker of ${queue}`);
+      const progress = track('workers', `the worker of ${queue} with the ${sdk}`);
       const onError = (error: unknown) => progress.failed(error);
       const options = { signal: stop.signal, onDone: () => progress.succeeded(), onError };
       client
@@ -62,7 +72,7 @@ export class SdkPrograms {
   /** Records a job. The messages of other programs have no number. */
   #arrived(id: string, number: number | undefined): void {
     if (number !== undefined) {
-      this.#ids.set(number, (this.#ids.get(number) ?? new Set<string>()).add(id));
+      this.#ids.getOrInsert(number, new Set()).add(id);
     }
   }
 
@@ -70,7 +80,7 @@ export class SdkPrograms {
   #send(client: Chasqui, given: string): void {
     const { queues, track, repeat } = this.#context;
     for (const queue of queues) {
-      const progress = track('senders', `the sender to ${queue} that was given ${given}`);
+      const progress = track('senders', `the sender to ${queue} with ${given}`);
       let isWaiting = false;
       repeat(async () => {
         if (isWaiting) {

@@ -16,8 +16,6 @@ export const limits = {
   passwordBytesMin: 8,
   passwordBytesMax: 1024,
   payloadBytesMax: 4 * 1024 * 1024,
-  /** A payload while the cluster is below feature level 6. */
-  earlierPayloadBytesMax: 1024 * 1024,
   /** A message or a batch that is sent over SQS, as at AWS. */
   sqsMessageBytesMax: 1024 * 1024,
   batchMessagesMax: 500,

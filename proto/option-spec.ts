@@ -38,7 +38,7 @@ interface OptionBase {
   readonly needs?: readonly string[];
   /** Lists show the option as a column, if a listed item has it set. */
   readonly listed?: true;
-  /** The feature level that the cluster must have enabled before the option can be set. */
+  /** The feature level that the cluster needs for this option, if that is above `minFeatureLevel`. */
   readonly level?: number;
   /** The option can be chosen only at creation. */
   readonly fixed?: true;

@@ -17,7 +17,6 @@ const privateOption = {
 const description = {
   type: 'text',
   max: 200,
-  level: 2,
   listed: true,
   summary: 'A note for people, such as its purpose',
   details: 'An empty text removes it',
@@ -29,7 +28,6 @@ const retryDelays = {
     type: 'duration',
     min: 0,
     max: limits.delayMsMax,
-    level: 3,
     summary: 'Delay after a failed attempt',
     details:
       'The delay applies after an expired lease, and after a nack without a delay. 0 removes the retry delay, its maximum and its jitter',
@@ -38,7 +36,6 @@ const retryDelays = {
     type: 'duration',
     min: 0,
     max: limits.delayMsMax,
-    level: 3,
     summary: 'Exponential backoff: the delay doubles up to this',
     details: 'If absent or 0, the delay stays the same',
   },
@@ -46,11 +43,10 @@ const retryDelays = {
     type: 'integer',
     min: 0,
     max: 100,
-    level: 3,
     summary: 'Shorten delays at random, up to this percent',
   },
 } as const;
-const byKey = { type: 'choice', choices: ['none', 'key'], level: 3, fixed: true } as const;
+const byKey = { type: 'choice', choices: ['none', 'key'], fixed: true } as const;
 
 /** Options of queues and subscriptions. */
 export const groupOptions = {
@@ -91,7 +87,6 @@ export const groupOptions = {
     type: 'duration',
     min: 0,
     max: limits.ttlMsMax,
-    level: 8,
     heading: 'Expiry',
     label: 'keep dead for',
     summary: 'Keep dead letters for this long, then delete them',
@@ -101,7 +96,6 @@ export const groupOptions = {
   deadTo: {
     type: 'text',
     max: limits.nameLengthMax,
-    level: 5,
     placeholder: 'queue',
     heading: 'Retries',
     summary: 'Move dead letters to this queue (DLQ)',
@@ -120,7 +114,6 @@ export const groupOptions = {
   dedupUntil: {
     type: 'choice',
     choices: ['window', 'end'],
-    level: 6,
     fixed: true,
     subscriptionValue: 'window',
     heading: 'Limits',
@@ -130,7 +123,6 @@ export const groupOptions = {
   },
   keepAckedIds: {
     type: 'boolean',
-    level: 10,
     subscriptionValue: false,
     heading: 'Limits',
     summary: "Keep an acked job's dedup id as long as its result",
@@ -139,7 +131,6 @@ export const groupOptions = {
   },
   sendersCancel: {
     type: 'boolean',
-    level: 10,
     subscriptionValue: false,
     heading: 'Limits',
     summary: 'Let senders cancel their own running jobs',
@@ -182,7 +173,6 @@ export const groupOptions = {
   labels: {
     type: 'headers',
     max: 200,
-    level: 5,
     label: 'labels',
     keptIfAbsent: true, // Other tools set labels too. `labels: {}` removes all.
     shellOnly: true,
@@ -209,7 +199,6 @@ export const groupOptions = {
   rate: {
     type: 'text',
     max: 15,
-    level: 3,
     placeholder: 'rate',
     singlePartition: true,
     heading: 'Limits',
@@ -221,7 +210,6 @@ export const groupOptions = {
     type: 'integer',
     min: 0,
     max: limits.leasedMax,
-    level: 3,
     singlePartition: true,
     heading: 'Limits',
     summary: 'Maximum number of leased messages',
@@ -231,7 +219,6 @@ export const groupOptions = {
     type: 'integer',
     min: 0,
     max: limits.leasedMax,
-    level: 7,
     singlePartition: true,
     label: 'leased per key',
     heading: 'Limits',
@@ -243,7 +230,6 @@ export const groupOptions = {
     type: 'duration',
     min: 0,
     max: limits.delayMsMax,
-    level: 10,
     singlePartition: true,
     heading: 'Limits',
     summary: 'How long a worker may hold back delivery',
@@ -255,7 +241,6 @@ export const groupOptions = {
     min: 0,
     max: limits.delayMsMax,
     unset: -1,
-    level: 8,
     heading: 'Limits',
     summary: 'A longer wait is late; 1m if not set, 0: never',
     details:
@@ -265,7 +250,6 @@ export const groupOptions = {
     type: 'integer',
     min: 0,
     max: 100,
-    level: 10,
     placeholder: 'percent',
     heading: 'Limits',
     summary: 'No warning while at most this percent fails',
@@ -275,7 +259,6 @@ export const groupOptions = {
   webhook: {
     type: 'text',
     max: limits.webhookUrlLengthMax,
-    level: 4,
     placeholder: 'url',
     keptIfAbsent: true, // No export could restore its secret.
     heading: 'Webhook',
@@ -286,7 +269,6 @@ export const groupOptions = {
   webhookSecret: {
     type: 'text',
     max: 200,
-    level: 4,
     secret: true,
     placeholder: 'secret',
     needs: ['webhook'],
@@ -298,7 +280,6 @@ export const groupOptions = {
   },
   webhookHeaders: {
     type: 'headers',
-    level: 5,
     secret: true,
     needs: ['webhook'],
     heading: 'Webhook',
@@ -310,7 +291,6 @@ export const groupOptions = {
     type: 'integer',
     min: 0,
     max: limits.webhookConcurrencyMax,
-    level: 4,
     label: 'concurrency',
     needs: ['webhook'],
     heading: 'Webhook',
@@ -442,7 +422,6 @@ export const deliveryOptions = {
     type: 'integer',
     min: 0,
     max: limits.priorityMax,
-    level: 3,
     summary: 'From 0, the default, to 9. Higher goes first',
     details: `While messages with a lower priority wait, they get one in ${limits.lowPriorityEvery} deliveries. In a queue that is ordered by key, a priority does not change the order within a key`,
   },
@@ -450,7 +429,6 @@ export const deliveryOptions = {
     type: 'integer',
     min: 1,
     max: limits.maxAttemptsMax,
-    level: 3,
     summary: 'Attempts until this message is a dead letter',
     details: 'Replaces the limit of its queue or subscription',
   },
@@ -516,7 +494,6 @@ export const queueMessageOptions = {
   replace: {
     type: 'boolean',
     default: false,
-    level: 6,
     summary: 'Replace the waiting message with this dedup id',
     details:
       'If that message is leased, this one runs after it. The queue must have been created with the option dedup until set to end',
@@ -525,7 +502,6 @@ export const queueMessageOptions = {
     type: 'duration',
     min: 1,
     max: limits.delayMsMax,
-    level: 7,
     summary: 'With replace: the longest wait of the job',
     details:
       'The time counts from the first of the sends that replace each other. Then the job is due, and the next send begins a new wait',

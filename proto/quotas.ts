@@ -39,7 +39,6 @@ export const quotaSettings = {
   mqtt5WhenFull: {
     type: 'choice',
     choices: ['refuse', 'wait'],
-    level: 6,
     needs: ['maxBytes'],
     keptIfAbsent: true,
     everyday: true,

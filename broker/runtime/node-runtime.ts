@@ -475,7 +475,7 @@ export class NodeRuntime {
       this.#state = 'stopping';
       const { isAlone, calls, nodes } = this.membership;
       if (isAlone) {
-        saveLeases(this, this.#hosted);
+        saveLeases(this.#hosted);
       } else {
         await Promise.all([
           calls.announceStop(nodes.keys()),

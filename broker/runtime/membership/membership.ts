@@ -618,7 +618,7 @@ export class Membership {
 
   /** Starts the driver that acts as the controller whenever this node is chosen. */
   #startController(cluster: ClusterRecord): void {
-    const { clock, cluster: options, hosted } = this.#options;
+    const { clock, cluster: options } = this.#options;
     const handOver = ({ partition, handsOver, proposal }: ControllerDecision, propose: Propose) => {
       void this.calls.handOver(handsOver!, partition, proposal, propose);
     };
@@ -626,14 +626,12 @@ export class Membership {
     // Across one broken link, the two nodes would take the role from each other for ever.
     const mayReplace = (controller: string) =>
       !this.connectivity.isCutOff && !this.connectivity.isSeenByPeer(controller);
-    const featureLevel = () => hosted.catalog.log.state.featureLevel;
     const { coordinator } = this;
     this.#controller = new ControllerDriver({
       coordinator,
       cluster,
       handOver,
       mayReplace,
-      featureLevel,
       settings,
     });
     const now = clock.steady();

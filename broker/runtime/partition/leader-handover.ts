@@ -79,7 +79,7 @@ export function cancelHandOversOf(
  * Starts writing a single node's leases and rates to its logs, for its next start. A full disk only
  * loses them.
  */
-export function saveLeases(_node: LeadingNode, { data }: HostedPartitions): void {
+export function saveLeases({ data }: HostedPartitions): void {
   const used = data.filter(({ delivered, machine }) => delivered > 0 || machine?.leased);
   const max = leasesMaxOf(used);
   for (const runner of used) {

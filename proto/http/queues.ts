@@ -51,7 +51,7 @@ export const Verdict = Type.Array(
     cause: Type.String({
       description: `${causes.join(', ')}. More may be added`,
     }),
-    severity: Type.Optional(Severity),
+    severity: Severity,
     allowWith: optionalString({
       description: 'The option that declares this trouble normal, such as `--late-after 1h`',
     }),
@@ -70,6 +70,7 @@ export const Verdict = Type.Array(
       [
         {
           cause: 'paused',
+          severity: 'warning',
           since: '2030-01-31T12:00:00.000Z',
           facts: { ready: 9 },
           sentence: 'Paused, 9 waiting.',

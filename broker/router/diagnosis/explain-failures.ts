@@ -1,5 +1,5 @@
 import { movedCount } from '../../../proto/shared/diagnosis/groups/failed-attempt-rules.ts';
-import { findingRankOf, type Reason } from '../../../proto/shared/diagnosis/groups/verdict.ts';
+import type { Reason } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
@@ -44,9 +44,7 @@ export async function explainFailures(
   // that.
   const severity = record.options.allowFailuresPercent ? 'fine' : 'failure';
   const causes = await survey.timeSlicer.finish(compareFailures(samples));
-  return withFailureCauses(reasons, causes, unhealthy, workers)
-    .map((reason): Reason => ({ ...reason, severity: reason.severity ?? severity }))
-    .sort((a, b) => findingRankOf(a) - findingRankOf(b));
+  return withFailureCauses(reasons, causes, unhealthy, workers, severity);
 }
 
 /**

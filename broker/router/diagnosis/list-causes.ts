@@ -12,7 +12,6 @@ import {
   messageCountOf,
   queueRowOf,
   type Reason,
-  severityOf,
 } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import { groupKey } from '../../../proto/shared/diagnosis/incidents/affected-groups.ts';
 import {
@@ -278,7 +277,7 @@ class ProblemSorter {
     const lacksConsumers = reasons.some(({ cause }) => cause === 'no_consumers');
     for (const reason of reasons) {
       // Dead letters stay listed, because `cause redrive` finds them here.
-      if (severityOf(reason) === 'fine' && reason.cause !== 'dead_letters') {
+      if (reason.severity === 'fine' && reason.cause !== 'dead_letters') {
         continue;
       }
       // A queue is late because it has no consumers. That is one cause, not two.
@@ -331,7 +330,7 @@ class ProblemSorter {
     const affected = this.#affected(record, parts, {
       problem,
       sentence,
-      severity: severityOf(reason),
+      severity: reason.severity,
     });
     // Failed messages that are ready again are in no count.
     if (typeof messages === 'number' && (messages > 0 || problem !== 'failing')) {

@@ -18,7 +18,13 @@ function severitiesOf(...dates: (number | undefined)[]): string[] {
     lastDeadAt,
   }));
   const parts = [{ errors: { counts, isSampled: true } }] as unknown as GroupPart[];
-  const reason = { cause: 'dead_letters', since: null, facts: {}, sentence: '' };
+  const reason = {
+    cause: 'dead_letters',
+    severity: 'failure',
+    since: null,
+    facts: {},
+    sentence: '',
+  } as const;
   return errorsOfGroup(parts, [reason], now).map(({ effect }) => effect.severity);
 }
 

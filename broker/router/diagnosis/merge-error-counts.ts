@@ -2,11 +2,7 @@ import type { AffectedGroup } from '../../../proto/http/broker-causes.ts';
 import { mergeErrors } from '../../../proto/shared/diagnosis/error-pattern.ts';
 import { failedCountText } from '../../../proto/shared/diagnosis/format-text.ts';
 import { recentDeadMs } from '../../../proto/shared/diagnosis/groups/failed-attempt-rules.ts';
-import {
-  type Reason,
-  type Severity,
-  severityOf,
-} from '../../../proto/shared/diagnosis/groups/verdict.ts';
+import type { Reason, Severity } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import type { ErrorCount } from '../../runtime/diagnosis/error-count-types.ts';
 import type { GroupPart } from '../../runtime/queries/partition-query-types.ts';
@@ -37,7 +33,7 @@ export function errorsOfGroup(
   }
   const severityOfCause = (wanted: string): Severity => {
     const reason = reasons.find(({ cause }) => cause === wanted);
-    return reason ? severityOf(reason) : 'fine';
+    return reason ? reason.severity : 'fine';
   };
   // The failures of a webhook follow from its target.
   const isTargetDown = reasons.some(({ cause }) => cause === 'webhook_down');

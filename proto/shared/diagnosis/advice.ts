@@ -52,7 +52,10 @@ export const anyQueue: NamedGroup = { noun: 'queue', name: 'NAME' };
 
 /** The advice of a cause where no queue is meant, such as on the reference page. */
 export function generalAdvice(cause: string, facts: Reason['facts'] = {}): Advice {
-  const advice = adviceOf({ cause, since: null, facts, sentence: '' }, anyQueue);
+  const advice = adviceOf(
+    { cause, severity: 'warning', since: null, facts, sentence: '' },
+    anyQueue,
+  );
   return { ...advice, text: fullAdviceText(advice), more: undefined };
 }
 

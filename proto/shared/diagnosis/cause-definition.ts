@@ -19,8 +19,7 @@ import type { Incident } from './incidents/incident-types.ts';
 export interface Reason {
   /** A `Cause`. Newer nodes may know more. */
   readonly cause: string;
-  /** Releases before 0.7.0 omit it. */
-  readonly severity?: Severity;
+  readonly severity: Severity;
   /** For trouble that the owner can declare normal: the option, such as `--late-after 1h`. */
   readonly allowWith?: string;
   /** When it began (RFC 3339), or null if that is not known. */

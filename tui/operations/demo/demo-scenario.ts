@@ -1,7 +1,6 @@
 // The scenario of the demo. A healthy shop runs, and then one thing goes wrong at a time. Each
 // chapter waits for its repair, and for the queue to be healthy again. The demo only causes the
 // trouble: the node finds it as it would any other.
-import { severityOf } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import type { Chasqui } from '../../client/client.ts';
 import { ChasquiError } from '../../client/internal.ts';
 import { abortableSleep } from './abortable-sleep.ts';
@@ -143,7 +142,7 @@ async function play(
   const { lines, cure } = chapter;
   const { signal } = stage.call;
   const isHealthy = async () =>
-    (await stage.queue.why(stage.call)).every((reason) => severityOf(reason) === 'fine');
+    (await stage.queue.why(stage.call)).every((reason) => reason.severity === 'fine');
   await stage.queue.info(stage.call);
   await chapter.begin(stage);
   onLine({ text: lines.begun, isTrouble: true });

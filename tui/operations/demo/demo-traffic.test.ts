@@ -37,10 +37,10 @@ class CountingQueue {
     return { counts: { acked: this.handled } };
   }
 
-  async browse(): Promise<void> {}
-
   async why() {
-    return [{ cause: this.trouble ?? 'keeping_up', facts: this.trouble ? { lateAfterMs: 1 } : {} }];
+    return this.trouble
+      ? [{ cause: this.trouble, severity: 'warning', facts: { lateAfterMs: 1 } }]
+      : [{ cause: 'keeping_up', severity: 'fine', facts: {} }];
   }
 
   async send(jobs: Job | Job[]): Promise<void> {

@@ -39,7 +39,16 @@ function compared(count: number, sentence: string, more: Partial<FailureCause> =
     ...more,
   };
   const facts = { dead: count };
-  return [{ cause: 'dead_letters', since: null, sentence: '', facts, causes: [failure] }];
+  return [
+    {
+      cause: 'dead_letters',
+      severity: 'failure',
+      since: null,
+      sentence: '',
+      facts,
+      causes: [failure],
+    },
+  ];
 }
 
 function report(groups: AffectedGroup[], verdict: Reason[]) {

@@ -5,7 +5,7 @@ import type { Advice } from '../../../proto/shared/diagnosis/cause-definition.ts
 import { missingComparisonText } from '../../../proto/shared/diagnosis/comparison/missing-comparison.ts';
 import { culpritOf } from '../../../proto/shared/diagnosis/comparison/wait-findings.ts';
 import { capitalized, splitFirstSentence } from '../../../proto/shared/diagnosis/format-text.ts';
-import { type Reason, severityOf } from '../../../proto/shared/diagnosis/groups/verdict.ts';
+import type { Reason } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import { keysOf } from '../key-bindings.ts';
 
 /**
@@ -23,7 +23,7 @@ export function reasonWithAdvice(reason: Reason, verdict: readonly Reason[] = [r
   const key = failure && advice.key ? adviceOf(reason, anyQueue).key : advice.key;
 
   // A harmless fact asks for nothing, but its advice may say what to check before its key.
-  const action = (severityOf(reason) !== 'fine' || key) && adviceText({ ...advice, key });
+  const action = (reason.severity !== 'fine' || key) && adviceText({ ...advice, key });
   return [reason.sentence, culprit, action].filter(Boolean).join(' ');
 }
 

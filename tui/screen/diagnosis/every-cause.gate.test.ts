@@ -15,7 +15,6 @@ import { nodeRowOf, nodeRows } from '../../../proto/shared/diagnosis/cluster/nod
 import {
   causes,
   queueRowOf,
-  severityOf,
   shortSentenceOf,
 } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import { type Chasqui, connect } from '../../client/client.ts';
@@ -69,7 +68,7 @@ async function captureScreen(): Promise<{ home: string; map: string }> {
 async function checkQueueCause(cause: string, says: string, { run }: CommandRig): Promise<void> {
   const all = (await run('queue why q')).rows;
   // A harmless finding follows `keeping_up`, and is no cause of the broker.
-  const isHarmless = severityOf(all.at(-1)) === 'fine';
+  const isHarmless = all.at(-1).severity === 'fine';
   const rows = isHarmless ? all.slice(-1) : all;
   assert.equal(
     rows.map((row) => [row.cause, row.sentence]),

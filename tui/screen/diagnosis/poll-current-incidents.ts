@@ -6,7 +6,6 @@ import {
   findingRankOf,
   findingSummaryOf,
   queueRowOf,
-  severityOf,
   shortSentenceOf,
 } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import { withTotals } from '../../../proto/shared/diagnosis/incidents/affected-groups.ts';
@@ -163,6 +162,6 @@ function causeOf(group: ListedGroup, reason: Reason): BrokerCause {
   const title = queueRowOf(problem)?.title ?? sentence;
 
   const cause = { id: `${kind} ${name} ${problem}`, kind: problem, title, advice: '', facts: {} };
-  const severity = severityOf(reason);
+  const { severity } = reason;
   return withTotals(cause, [{ kind, name, severity, problem, sentence, paused, mayChange: true }]);
 }

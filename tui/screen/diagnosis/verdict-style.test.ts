@@ -1,6 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { HarmClass } from '../../../proto/shared/diagnosis/cause-harm-ranking.ts';
+import { failureRows } from '../../../proto/shared/diagnosis/groups/failure-cause-definitions.ts';
 import type { GroupHealth } from '../../../proto/shared/diagnosis/groups/health-facts.ts';
 import {
   causes,
@@ -12,7 +13,13 @@ import {
 import type { CurrentIncident } from '../../client/client.ts';
 import { incidentStyle, reasonStyle, troublesIn } from './verdict-style.ts';
 
-const reason = (cause: string): Reason => ({ cause, since: null, facts: {}, sentence: '' });
+const reason = (cause: string): Reason => ({
+  cause,
+  severity: failureRows.some((row) => row.cause === cause) ? 'failure' : 'warning',
+  since: null,
+  facts: {},
+  sentence: '',
+});
 const now = 10_000_000;
 const unattended: GroupHealth = {
   now,

@@ -7,7 +7,6 @@ import {
   queueRowOf,
   type Reason,
   type Severity,
-  severityOf,
 } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import type { CurrentIncident, Queue, Subscription } from '../../client/client.ts';
 import type { KeyMeaning } from '../key-bindings.ts';
@@ -44,7 +43,7 @@ function troubleStyle(harm: HarmClass, severity: Severity): VerdictStyle {
 
 /** The sign and colour of a finding. */
 export function reasonStyle(reason: Reason): VerdictStyle {
-  const severity = severityOf(reason);
+  const { severity } = reason;
   if (severity !== 'fine') {
     return troubleStyle(effects[effectOf(reason)].harm, severity);
   }
@@ -131,6 +130,6 @@ export function troublesIn(why: readonly Reason[]): readonly Reason[] {
     return [];
   }
   return why
-    .filter((reason) => severityOf(reason) !== 'fine')
+    .filter((reason) => reason.severity !== 'fine')
     .sort((a, b) => weightOf(b) - weightOf(a));
 }

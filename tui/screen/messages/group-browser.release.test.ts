@@ -212,7 +212,15 @@ test('a queue without a leader shows no count', () =>
     { view: 'queues', given: (client) => givenQueue(client, orders(1)) },
     async (ui, client) => {
       const page = await client.queues.list();
-      const why = [{ cause: 'no_leader', since: null, facts: {}, sentence: 'No leader.' }];
+      const why = [
+        {
+          cause: 'no_leader',
+          severity: 'failure' as const,
+          since: null,
+          facts: {},
+          sentence: 'No leader.',
+        },
+      ];
       client.queues.list = async () => ({
         ...page,
         queues: page.queues.map((queue) => ({ ...queue, why })),

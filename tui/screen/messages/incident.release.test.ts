@@ -115,7 +115,15 @@ const withFlow = (
         }
         return response as never;
       };
-      const why = [{ cause: 'keeping_up', since: null, facts: {}, sentence: 'Keeps up.' }];
+      const why = [
+        {
+          cause: 'keeping_up',
+          severity: 'fine' as const,
+          since: null,
+          facts: {},
+          sentence: 'Keeps up.',
+        },
+      ];
       ui.screen.read = (key, fetch, options) =>
         read(key, async (call) => flowing(await fetch(call)), options);
       try {

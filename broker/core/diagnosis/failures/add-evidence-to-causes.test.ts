@@ -46,12 +46,19 @@ class Queue {
   cause(error: string, shared: FailureCause['shared'] = []): FailureCause {
     const record = mergeWorkerReports([this.#record.report(1, [], this.#attempt)]);
     const dead = [{ id: causeIdOf(error), error, shared, workers: [] } as unknown as FailureCause];
-    const reason = { cause: 'dead_letters', since: null, facts: {}, sentence: '' };
+    const reason = {
+      cause: 'dead_letters',
+      severity: 'failure',
+      since: null,
+      facts: {},
+      sentence: '',
+    } as const;
     const reasons = withFailureCauses(
       [reason],
       { dead, retrying: [] },
       runAllSteps(findUnhealthyWorkers(record, this.#attempt)),
       record,
+      'failure',
     );
     return reasons.at(-1)!.causes![0]!;
   }

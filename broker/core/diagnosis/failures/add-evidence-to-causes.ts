@@ -59,13 +59,15 @@ export function withDeadLetterTarget(
 
 /**
  * Adds the causes to the reasons `failing` and `dead_letters`. An unhealthy worker is a reason even
- * if no message waits, because the other workers may take its messages at once.
+ * if no message waits, because the other workers may take its messages at once. That new
+ * reason gets `severity`.
  */
 export function withFailureCauses(
   reasons: readonly Reason[],
   found: CausesByState,
   unhealthy: readonly WorkerProblem[],
   record: MergedWorkers,
+  severity: Reason['severity'],
 ): Reason[] {
   const causesOf = (state: FailedState) =>
     found[state].map((cause) => withWorkerEvidence(cause, state, unhealthy, record));
@@ -97,6 +99,7 @@ export function withFailureCauses(
   const facts = { retrying: sumOf(retrying, ({ count }) => count), error: worst.error };
   const failing = {
     cause: 'failing',
+    severity,
     since: null,
     facts,
     sentence: worst.sentence,

@@ -17,11 +17,7 @@ import {
   changeDates,
   type LoadChanges,
 } from '../../../../proto/shared/diagnosis/groups/load-change-facts.ts';
-import {
-  type Cause,
-  type Reason,
-  severityOf,
-} from '../../../../proto/shared/diagnosis/groups/verdict.ts';
+import type { Cause, Reason } from '../../../../proto/shared/diagnosis/groups/verdict.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import { type IncidentKind, isOpen, type StoredIncident } from '../../groups/incident-records.ts';
 import { type EffectStart, lateSince, startsAfter } from './symptom-starts.ts';
@@ -118,7 +114,7 @@ const inheritedCauses = (incidents: readonly OpenIncident[]): string[] =>
 /** The trouble of a group after a survey. `before.at` is 0 if nothing earlier is known. */
 export function troubleAfter(before: GroupTrouble, seen: Observation): GroupTrouble {
   const { health, reasons, isUnsure } = seen;
-  const troubles = reasons.filter((reason) => severityOf(reason) !== 'fine');
+  const troubles = reasons.filter((reason) => reason.severity !== 'fine');
   const found = troubles.map(({ cause }) => cause);
   const starts = startsAfter(before.starts ?? [], troubles, health);
 

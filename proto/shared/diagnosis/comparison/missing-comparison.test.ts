@@ -8,6 +8,7 @@ import type { WaitFinding } from './wait-findings.ts';
 const reasonOf = (cause: string, facts = {}): Reason => ({
   cause,
   facts,
+  severity: 'warning',
   since: null,
   sentence: '',
 });

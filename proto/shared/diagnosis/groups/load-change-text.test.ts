@@ -20,7 +20,14 @@ const lineFor = (changes: Partial<LoadChanges>) => changeLines({ ...same, ...cha
 
 function reasonWith(changes: Partial<LoadChanges>) {
   const facts = { ...same, ...changes } as Record<string, string | number>;
-  return { cause: 'falling_behind', since: null, sentence: '', facts, details: [lineFor(changes)] };
+  return {
+    cause: 'falling_behind',
+    severity: 'warning' as const,
+    since: null,
+    sentence: '',
+    facts,
+    details: [lineFor(changes)],
+  };
 }
 
 test('a metric is as before only if its two values agree', () => {

@@ -85,8 +85,8 @@ function findingOf(row: QueueCauseRow, health: GroupHealth): Finding | undefined
 }
 
 /** The severity of a finding that no allowance covers. */
-function severityInRow(row: QueueCauseRow | undefined, facts: CauseFacts): Severity {
-  if (row?.isHarmless?.(facts)) {
+function severityInRow(row: QueueCauseRow, facts: CauseFacts): Severity {
+  if (row.isHarmless?.(facts)) {
     return 'fine';
   }
   return failureRows.some((one) => one === row) ? 'failure' : 'warning';
@@ -172,16 +172,12 @@ export function findingSummaryOf({ cause, facts }: Found): string | undefined {
 export const shortSentenceOf = ({ cause, facts, sentence }: Reason): string =>
   queueRowOf(cause)?.short?.(facts) ?? sentence;
 
-/** The severity of a finding. For a node before release 0.7.0, it follows from the row. */
-export const severityOf = ({ cause, facts, severity }: Reason): Severity =>
-  severity ?? severityInRow(queueRowOf(cause), facts);
-
 /**
  * The rank of a finding among all, from 0 for the worst. A cause from a newer node is the last
  * warning.
  */
 export function findingRankOf(reason: Reason): number {
-  if (severityOf(reason) === 'fine') {
+  if (reason.severity === 'fine') {
     return causes.length;
   }
   return causes.includes(reason.cause) ? causes.indexOf(reason.cause) : problemRows.length;

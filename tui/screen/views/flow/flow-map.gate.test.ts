@@ -293,7 +293,15 @@ test('the map draws ? for the stats of a queue without a leader', () =>
     { view: 'flow', given: (client) => client.queues.create({ name: 'orders' }) },
     async (ui, client) => {
       const list = client.queues.list.bind(client.queues);
-      const why = [{ cause: 'no_leader', since: null, facts: {}, sentence: 'No leader.' }];
+      const why = [
+        {
+          cause: 'no_leader',
+          severity: 'failure' as const,
+          since: null,
+          facts: {},
+          sentence: 'No leader.',
+        },
+      ];
       client.queues.list = async (...call) => {
         const page = await list(...call);
         return { ...page, queues: page.queues.map((queue) => ({ ...queue, why })) };

@@ -59,7 +59,7 @@ test('mosquitto.conf brings new users with their passwords, changes no other pas
       'conf.d/b.conf': 'connection up\nremote_password bridge-secret\ntopic # out',
       'conf.d/c.conf.old': 'allow_anonymous true',
       passwd: Buffer.from(
-        `${passwords('door', 'AA:BB:CC:00:11:22', 'ana', 'admin', 'hall light')}plain:plain-secret\rnew:$argon2id$v=19$m=1,t=1,p=1$a$b`,
+        `\ufeff${passwords('door', 'AA:BB:CC:00:11:22', 'ana', 'admin', 'hall light')}plain:plain-secret\rnew:$argon2id$v=19$m=1,t=1,p=1$a$b`,
         'utf16le',
       ),
       acl: 'topic read open/#\npattern readwrite fleet/%u/#',

@@ -34,8 +34,6 @@ export interface ControllerDriverOptions {
    * Whether this node may take the role from a controller that it cannot reach. Default: always.
    */
   readonly mayReplace?: (controller: string) => boolean;
-  /** Returns the cluster's feature level. Default: the first. */
-  readonly featureLevel?: () => number;
   readonly decided?: (decision: ControllerDecision) => void;
 }
 
@@ -191,8 +189,8 @@ export class ControllerDriver {
       return;
     }
     this.#decidedAt = now;
-    const { handOver, featureLevel } = this.#options;
-    for (const decision of seat.controller.decide(now, featureLevel?.())) {
+    const { handOver } = this.#options;
+    for (const decision of seat.controller.decide(now)) {
       this.#changedAt = now;
       if (seat.asked.has(decision.partition)) {
         continue;
@@ -322,12 +320,7 @@ export function reportsTrouble({
   unreachable,
   cannotCommit,
   mustNotLead,
-  isClockOff,
   isFull,
 }: NodeReport): boolean {
-  return (
-    [unreachable, cannotCommit, mustNotLead].some((set) => set?.size) ||
-    isClockOff === true ||
-    isFull === true
-  );
+  return [unreachable, cannotCommit, mustNotLead].some((set) => set?.size) || isFull === true;
 }

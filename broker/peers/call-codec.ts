@@ -532,7 +532,6 @@ const requests: { readonly [T in PlainInput['type']]: Fields<Extract<PlainInput,
 const reportFields: { readonly [K in keyof NodeReport]-?: Check } = {
   at: isNumber,
   origin: (value) => value === undefined || isText(value),
-  isClockOff: isMaybeTrue,
   isFull: isMaybeTrue,
   unreachable: (value) => value instanceof Set,
   logs: (value) => value instanceof Map,

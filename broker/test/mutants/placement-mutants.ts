@@ -33,12 +33,6 @@ export const placementMutants: readonly Mutant[] = [
     killer: { test: 'scenarios/moved-leader.gate' },
   },
   {
-    name: 'placement: a paused replica is replaced below feature level 11',
-    find: 'featureLevel >= pausedReplicasFeatureLevel',
-    replace: 'true',
-    killer: { test: 'controller/node-disk-space.test' },
-  },
-  {
     name: 'placement: open moves take no space',
     find: 'this.#reserve(partition, node); }',
     file: 'node-disk-space',

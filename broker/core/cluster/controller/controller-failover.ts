@@ -24,9 +24,7 @@ export class ControllerFailover {
   }
 
   disconnected(node: string, now: number): void {
-    if (!this.#lost.has(node)) {
-      this.#lost.set(node, now);
-    }
+    this.#lost.getOrInsert(node, now);
   }
 
   /**

@@ -63,11 +63,6 @@ export interface NodeReport {
   readonly origin?: string;
   /** The peers that the reporting node has no connection to. */
   readonly unreachable: ReadonlySet<string>;
-  /**
-   * Whether the node's time differs from most others, so that it should not lead. Only releases
-   * before 0.5.0 say so.
-   */
-  readonly isClockOff?: boolean;
   /** The node's disk is full, so other replicas should lead. */
   readonly isFull?: boolean;
   /**
@@ -75,17 +70,11 @@ export interface NodeReport {
    * node may be one of them.
    */
   readonly mustNotLead?: ReadonlySet<string>;
-  /** The free space of the node's store. Undefined if unknown, and in releases before 0.8.0. */
+  /** The free space of the node's store. Undefined if unknown. */
   readonly freeBytes?: number | undefined;
-  /**
-   * Partition that the node leads → the estimated size of a new replica. Releases before 0.8.0
-   * leave it out.
-   */
+  /** Partition that the node leads → the estimated size of a new replica. */
   readonly replicaBytes?: ReadonlyMap<number, number>;
-  /**
-   * Partition that the node leads → the nodes whose replicas it has paused for lack of space.
-   * Releases before 0.8.0 leave it out.
-   */
+  /** Partition that the node leads → the nodes whose replicas it has paused for lack of space. */
   readonly paused?: ReadonlyMap<number, readonly string[]>;
   /** Partition → end of the node's log. */
   readonly logs: ReadonlyMap<number, LogReport>;
@@ -120,16 +109,6 @@ export interface ControllerView {
   readonly nodes: ReadonlyMap<string, Omit<LiveNode, 'isSuspected'>>;
   /** The zones of the live nodes, and the last zones of the nodes that are down. */
   readonly zones: Zones;
-  /**
-   * False while a release without zones may become the controller. It would move the replicas back
-   * (rule 44).
-   */
-  readonly mayMoveForZones: boolean;
-  /**
-   * False while a release that knows no free space may become the controller. It would move the
-   * replicas back (rule 67).
-   */
-  readonly mayReplacePaused: boolean;
   /** Node that is down → when this controller first missed it. */
   readonly lastSeen: ReadonlyMap<string, number>;
   /** Live node → when this controller first saw its process. */

@@ -1,8 +1,3 @@
-import {
-  firstFeatureLevel,
-  pausedReplicasFeatureLevel,
-  zonesFeatureLevel,
-} from '../../../../proto/log/feature-level.ts';
 import type { VersionedRecord } from '../replica/partition-record.ts';
 import {
   type ControllerDecision,
@@ -148,7 +143,7 @@ export class Controller {
    * Returns the leader and replica changes to propose. Call it only once all partitions and nodes
    * have been read.
    */
-  decide(now: number, featureLevel = firstFeatureLevel): ControllerDecision[] {
+  decide(now: number): ControllerDecision[] {
     this.#noticeMissing(now);
     this.#rounds += 1;
     const observed = {
@@ -157,8 +152,6 @@ export class Controller {
       settings: this.#settings,
       nodes: this.#nodes,
       zones: this.#zones,
-      mayMoveForZones: featureLevel >= zonesFeatureLevel,
-      mayReplacePaused: featureLevel >= pausedReplicasFeatureLevel,
       nonce: `${this.#name}:${this.#rounds}`,
     };
     return reconcile({ ...observed, pausedSince: this.#pauses.update(observed, now) }, now);

@@ -38,14 +38,11 @@ export function cannotCommit(view: ControllerView, record: PartitionRecord): boo
 }
 
 /** How long a partition that can commit waits for a paused replica. */
-function pausedLimitMs(
-  { settings, mayReplacePaused }: ControllerView,
-  record: PartitionRecord,
-): number {
+function pausedLimitMs({ settings }: ControllerView, record: PartitionRecord): number {
   if (record.target !== undefined) {
     return Math.min(settings.redirectAfterMs, settings.reReplicateAfterMs);
   }
-  return mayReplacePaused ? settings.reReplicateAfterMs : Number.POSITIVE_INFINITY;
+  return settings.reReplicateAfterMs;
 }
 
 /** How long a partition that can commit waits for a node that is down. */

@@ -1,7 +1,6 @@
 import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { pausedReplicasFeatureLevel } from '../../../../proto/log/feature-level.ts';
 import { cluster, minute, names, replicasMadeBy } from './test/cluster-model.ts';
 import { DiskClusterModel, mebibyte } from './test/disk-cluster-model.ts';
 
@@ -39,11 +38,8 @@ test('paused replicas are replaced after 15 minutes, and no sooner', () => {
   assert.equal([lacking(world), heldBy(world, 'n3')], [[], 0]);
 });
 
-test('below feature level 11 only a drain replaces paused replicas', () => {
+test('a drain replaces paused replicas without the wait', () => {
   const world = withFullNode(4);
-  world.featureLevel = pausedReplicasFeatureLevel - 1;
-  assert.equal(replicasMadeIn(world, 60 * minute), []);
-
   world.live('n3', { isDraining: true });
   world.pass(2 * minute);
   assert.equal([lacking(world), heldBy(world, 'n3')], [[], 0]);
@@ -122,9 +118,8 @@ test('a full node gets no replica in the moment after its restart', () => {
   assert.equal(world.reasons(), []);
 });
 
-test('added nodes first get the paused replicas, at every feature level', () => {
+test('added nodes first get the paused replicas', () => {
   const world = withFullNode(3);
-  world.featureLevel = pausedReplicasFeatureLevel - 1;
   addNode(world, 'n4');
   addNode(world, 'n5');
 

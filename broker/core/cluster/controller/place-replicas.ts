@@ -12,8 +12,6 @@ export interface PlacementInput {
   /** The most replicas to move for an even load. Default: no limit. */
   readonly stepsMax?: number;
   readonly zones?: Zones;
-  /** Whether a replica may move only because it shares its zone with another. Default: true. */
-  readonly mayMoveForZones?: boolean;
   /** Default: every node has capacity. */
   readonly capacity?: NodeCapacity;
   /** Partition → the nodes whose replicas are paused. Default: none. */
@@ -53,7 +51,6 @@ export function placeReplicas(placement: PlacementInput): Map<number, string[]> 
     partitions,
     stepsMax = Number.POSITIVE_INFINITY,
     zones = new Map(),
-    mayMoveForZones = true,
     capacity = unlimitedCapacity,
     paused = new Map(),
   } = placement;
@@ -74,9 +71,7 @@ export function placeReplicas(placement: PlacementInput): Map<number, string[]> 
       plan.loads.add(partition, node);
       capacity.reserve(partition, node);
     }
-    if (mayMoveForZones) {
-      spreadOverZones(partition, replicas, plan);
-    }
+    spreadOverZones(partition, replicas, plan);
   }
 
   level(placed, plan, stepsMax);

@@ -161,29 +161,24 @@ test('an even load costs no more moves than it must', async () => {
   );
 });
 
-for (const [what, report] of [
-  ['whose clock is off', { isClockOff: true }],
-  ['whose disk is full', { isFull: true }],
-] as const) {
-  test(`a node ${what} gives up what it leads and keeps its replicas, until that is over`, () => {
-    const world = createClusterModel(names.slice(0, 3));
-    const leads = () =>
-      [...world.records.values()].filter(({ record }) => record.leader === 'n2').length;
-    assert.ok(leads() > 0);
-    const replicas = () =>
-      [...world.records.values()].filter(({ record }) => record.replicas.includes('n2')).length;
-    const before = replicas();
-    for (let round = 0; round < 10; round++) {
-      world.report('n2', report);
-      world.catchUp();
-      world.round();
-    }
-    assert.is(leads(), 0);
-    assert.is(replicas(), before);
-    world.settle();
-    assert.ok(leads() > 0);
-  });
-}
+test('a node whose disk is full gives up what it leads and keeps its replicas, until that is over', () => {
+  const world = createClusterModel(names.slice(0, 3));
+  const leads = () =>
+    [...world.records.values()].filter(({ record }) => record.leader === 'n2').length;
+  assert.ok(leads() > 0);
+  const replicas = () =>
+    [...world.records.values()].filter(({ record }) => record.replicas.includes('n2')).length;
+  const before = replicas();
+  for (let round = 0; round < 10; round++) {
+    world.report('n2', { isFull: true });
+    world.catchUp();
+    world.round();
+  }
+  assert.is(leads(), 0);
+  assert.is(replicas(), before);
+  world.settle();
+  assert.ok(leads() > 0);
+});
 
 test('a new cluster gets replicas and leaders for all partitions, once enough nodes are live', () => {
   const world = new ClusterModel();

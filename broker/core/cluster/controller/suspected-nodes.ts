@@ -16,8 +16,8 @@ type NamedReport = [node: string, report: NodeReport];
  * Returns the live nodes, marking the ones that a partition's in-sync replicas (members) suspect of
  * failure. A node is suspected when no reporting member reaches it, or when it leads and reports
  * that it cannot commit. Reports of an isolated member are ignored. A wrong suspicion is safe
- * (docs/internals/replication.md, rule 7). A node with a wrong clock, a full disk, a slow store or
- * a broken link counts as draining.
+ * (docs/internals/replication.md, rule 7). A node with a full disk, a slow store or a broken link
+ * counts as draining.
  */
 export function nodesWithSuspicion(
   view: ControllerView,
@@ -67,8 +67,8 @@ function isApartFrom(
 }
 
 /**
- * Whether a node is reported to have a wrong clock, a full disk, a slow store or a broken link. A
- * disk counts as full until it has twice the minimum, but not beside a `leader` that refuses sends.
+ * Whether a node is reported to have a full disk, a slow store or a broken link. A disk counts as
+ * full until it has twice the minimum, but not beside a `leader` that refuses sends.
  */
 export function mustNotLead(
   view: ControllerView,
@@ -78,7 +78,7 @@ export function mustNotLead(
 ): boolean {
   const isLeaderFull = lacksDiskSpace(view.freeBytes.get(leader ?? '') ?? Infinity);
   const relievesLeader = isLeaderFull && (view.freeBytes.get(node) ?? 0) >= relievingBytes;
-  const isUnfit = ({ isClockOff, isFull }: NodeReport) => isClockOff || (isFull && !relievesLeader);
+  const isUnfit = ({ isFull }: NodeReport) => isFull && !relievesLeader;
 
   return freshReports(view, now, view.settings.mustNotLeadMs).some(
     ([from, report]) => report.mustNotLead?.has(node) || (from === node && isUnfit(report)),

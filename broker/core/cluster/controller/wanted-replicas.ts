@@ -49,7 +49,7 @@ export function wantedReplicas(view: ControllerView, now: number): Map<number, W
 
 /** Balances the replicas first, and then the preferred leaders, which each move may change. */
 function balancing(view: ControllerView, now: number): Map<number, WantedReplicas> {
-  const { zones, mayMoveForZones, chosenAt } = view;
+  const { zones, chosenAt } = view;
   const { copies } = view.cluster;
   const nodes = usableNodes(view);
   const partitions = placementOf(view);
@@ -65,7 +65,6 @@ function balancing(view: ControllerView, now: number): Map<number, WantedReplica
     replicationFactor: copies,
     partitions,
     zones,
-    mayMoveForZones,
     stepsMax,
     capacity: new NodeDiskSpace(view).capacityFor('balance'),
     paused: view.pausedSince,

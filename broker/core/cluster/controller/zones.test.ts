@@ -1,7 +1,6 @@
 import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { zonesFeatureLevel } from '../../../../proto/log/feature-level.ts';
 import { placeReplicas } from './place-replicas.ts';
 import {
   ClusterModel,
@@ -102,18 +101,16 @@ test('from any placement, each partition is spread over the zones as far as poss
   );
 });
 
-test('a new cluster begins in different zones, at any feature level, and moves nothing afterwards', async () => {
+test('a new cluster begins in different zones, and moves nothing afterwards', async () => {
   await fc.assert(
     fc.property(layouts, (letters) => {
       const world = new ClusterModel({ ...cluster, partitions: 11 });
-      world.featureLevel = 1;
       for (const node of nodesFrom(letters)) {
         world.live(node);
       }
       giveZones(world, letters);
       world.round();
       assertSpread(replicasIn(world), nodesFrom(letters), 3, world.zones);
-      world.featureLevel = zonesFeatureLevel;
       const made = replicasMadeBy(world, () => world.settle());
       assert.equal(made, []);
     }),
@@ -137,45 +134,28 @@ test('a cluster whose nodes get zones spreads its replicas by itself, and no nod
   );
 });
 
-test('controllers with and without zones that take turns come to rest, and the zones count once the level has risen', async () => {
-  await fc.assert(
-    fc.property(layouts, (letters) => {
-      const world = zonedWorld(letters);
-      world.featureLevel = zonesFeatureLevel - 1;
-      const alternate = () => {
-        // A controller of an older release sees no zones.
-        for (const seen of ['', letters]) {
-          giveZones(world, seen);
-          world.newController();
-          world.settle();
-        }
-      };
-      alternate();
-      assert.equal(replicasMadeBy(world, alternate), []);
-      world.featureLevel = zonesFeatureLevel;
-      world.settle();
-      assertSpread(replicasIn(world), nodesFrom(letters), 3, world.zones);
-    }),
-    { numRuns: 40 },
-  );
-});
-
 test('the replicas of a node that is gone or drained are replaced in the zones that have none', async () => {
   await fc.assert(
     fc.property(layouts, fc.nat(), fc.boolean(), (letters, pick, isDrained) => {
       fc.pre(letters.length > 3);
       const world = zonedWorld(letters);
       const lost = nodesFrom(letters)[pick % letters.length]!;
-      // Only the repair is checked, so no later move may fix its choice.
-      world.featureLevel = zonesFeatureLevel - 1;
       if (isDrained) {
         world.live(lost, { isDraining: true });
       } else {
         world.nodes.delete(lost);
       }
+      world.decided.length = 0;
       world.settle();
       const left = nodesFrom(letters).filter((node) => node !== lost);
       assertSpread(replicasIn(world), left, 3, world.zones);
+
+      // The repair itself must choose the zone, and not leave that to a later move.
+      const moves = world.decided.filter(({ proposal }) => proposal.record.target !== undefined);
+      const fewest = fewestSharedPairs(left, 3, world.zones);
+      for (const [first] of Map.groupBy(moves, ({ partition }) => partition).values()) {
+        assert.is(sharedPairs(first!.proposal.record.target!, world.zones), fewest);
+      }
     }),
     { numRuns: 60 },
   );

@@ -1,5 +1,4 @@
 import * as assert from 'uvu/assert';
-import { supportedFeatureLevel } from '../../../../../proto/log/feature-level.ts';
 import {
   isMember,
   type PartitionRecord,
@@ -30,7 +29,6 @@ export class ClusterModel {
   readonly records = new Map<number, VersionedRecord>();
   readonly decided: ControllerDecision[] = [];
   readonly zones = new Map<string, string>();
-  featureLevel = supportedFeatureLevel;
   now = 0;
   #controller: Controller;
   #cluster: typeof cluster;
@@ -80,7 +78,7 @@ export class ClusterModel {
     for (const [partition, versioned] of this.records) {
       this.#controller.recordRead(partition, versioned, this.now);
     }
-    return this.#controller.decide(this.now, this.featureLevel);
+    return this.#controller.decide(this.now);
   }
 
   /** Runs one round of decisions and applies them. */

@@ -33,18 +33,20 @@ test(`the commands of ${version} give the frozen results with today's node`, () 
   }));
 
 test(`today's commands give the frozen results with a node of ${version}`, () =>
-  withTemporaryDirectory((directory) =>
-    withReleasedNode(join(directory, 'data'), async (url) => {
-      const env = { CHASQUI_CONFIG_DIR: join(directory, 'config') };
-      const run: RunCommand = (words, given) => runCommandLine(words, { ...given, env });
+  withTemporaryDirectory(async (directory) => {
+    const env = { CHASQUI_CONFIG_DIR: join(directory, 'config') };
+    const run: RunCommand = (words, given) => runCommandLine(words, { ...given, env });
+    const runScript = async (url: string) => {
       for (const user of ['bob', 'ana']) {
         const options = [user, '--password-stdin', '--url', url, '--context', user];
         await run(['register', ...options], { stdin: password });
         await run(['login', ...options], { stdin: password });
       }
-
       assert.equal(missingResults(frozen, await runSession({ run, url, directory })), []);
-    }),
-  ));
+    };
+
+    // The frozen results describe a store in memory.
+    await withReleasedNode(join(directory, 'data'), runScript, ['--store', 'memory:']);
+  }));
 
 test.run();

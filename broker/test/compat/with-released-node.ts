@@ -12,8 +12,9 @@ import { unpackRelease } from './releases.ts';
 export async function withReleasedNode(
   data: string,
   use: (url: string) => Promise<void>,
+  options: readonly string[] = [],
 ): Promise<void> {
-  const settings = ['--config', 'none', '--data', data, '--partitions', '4'];
+  const settings = ['--config', 'none', '--data', data, '--partitions', '4', ...options];
   const access = ['--listen', 'http://127.0.0.1:0', '--local-admin', '--registration', 'open'];
   const child = spawn(
     process.execPath,

@@ -1,3 +1,4 @@
+import { dirname } from 'node:path';
 import * as assert from 'uvu/assert';
 import type { Shell } from '../readme/with-shell.ts';
 import { testUnless } from '../rig/test-unless.ts';
@@ -7,9 +8,12 @@ import { type Laptop, missingServers, withServers } from './with-servers.ts';
 
 const test = testUnless(missingServers());
 
-/** Cron has few variables, no terminal and no input. `~/bin` has only the rig's ssh. */
+/** The PATH that the crontab sets, so that a clone finds Node. `~/bin` has only the rig's ssh. */
+const cronPath = `$HOME/bin:${dirname(process.execPath)}:/usr/bin:/bin`;
+
+/** Cron has few variables, no terminal and no input. */
 const fromCron = (command: string) =>
-  `env -i HOME="$HOME" PATH="$HOME/bin:/usr/bin:/bin" setsid --wait ${command} < /dev/null 2>&1 | cat; (exit \${PIPESTATUS[0]})`;
+  `env -i HOME="$HOME" PATH="${cronPath}" setsid --wait ${command} < /dev/null 2>&1 | cat; (exit \${PIPESTATUS[0]})`;
 const backup = fromCron(`${provision} backup`);
 
 const asRoot = (shell: Shell, command: string) =>

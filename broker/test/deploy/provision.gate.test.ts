@@ -1,7 +1,15 @@
 // Runs deploy/provision.sh as a program, with stand-ins for ssh, scp and curl.
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { cpSync, existsSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import * as assert from 'uvu/assert';
 import { installScript } from '../readme/install-program.ts';
@@ -62,8 +70,10 @@ function provision(
     for (const name of ['chasqui', 'package.json', 'deploy']) {
       cpSync(name, path(name), { recursive: true });
     }
-    cpSync('dist/tui/main.js', path('dist/tui/main.js'));
-    symlinkSync(resolve('dist/deploy'), path('dist/deploy'));
+    mkdirSync(path('dist'));
+    for (const name of ['dist/deploy', 'dist/tui']) {
+      symlinkSync(resolve(name), path(name));
+    }
     installScript(directory, 'ssh', ssh);
     installScript(directory, 'scp', '#!/bin/sh\n');
     installScript(directory, 'curl', curl);

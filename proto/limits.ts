@@ -146,7 +146,7 @@ export const limits = {
   queueMetricsDefault: 300,
   queueMetricsMax: 5_000,
   partitionsMax: 1000,
-  /** The nodes of a cluster. Up to 0.6.0, a node connects to at most 64 others. */
+  /** The nodes of a cluster. */
   nodesMax: 65,
   /**
    * Messages awaiting redelivery, per queue or subscription. No message is dropped silently at the

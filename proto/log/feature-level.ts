@@ -16,10 +16,6 @@ export const supportedFeatureLevel = 11;
  */
 export const minFeatureLevel = 11;
 
-export const importFeatureLevel = 6;
-export const zonesFeatureLevel = 8;
-export const pausedReplicasFeatureLevel = 11;
-
 /** The feature level at which every catalog begins. */
 export const firstFeatureLevel = 1;
 

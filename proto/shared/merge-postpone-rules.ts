@@ -10,7 +10,7 @@ export const undatedAt = 253_402_300_799_000;
 export const shownDueTime = (dueAt: number | undefined): number | undefined =>
   dueAt === undefined || dueAt >= undatedAt ? undefined : dueAt;
 
-/** A rule of postponement as one partition reports it. Older leaders may omit the two counts. */
+/** A rule of postponement as one partition reports it. */
 export interface PartitionRule {
   readonly since: number;
   readonly maxLeased?: number;

@@ -54,9 +54,6 @@ function periodText(seconds: number): string {
   return units === 1 ? unit : `${units}${unit}`;
 }
 
-/** Whether a rate has a period that nodes below feature level 5 cannot parse. */
-export const hasFreePeriod = (rate: string): boolean => /\/[\dd]/.test(rate);
-
 /** Parses the same texts as `parseRate` into a rate per second. */
 export function parseRatePerSecond(typed: string): number | undefined {
   const rate = parseRate(typed);

@@ -1,9 +1,6 @@
 // The text of a search for messages: how it splits into terms, and how a term is written.
-// Release 0.3.0 must refuse every term that it does not know. If it read `!json.id:42` as a word,
-// it would select all messages. So the pattern of a term never changes, and a field's name is never
-// in quotation marks.
-// For the same reason, a new kind of term is a new field. `json.n:1..5` and `json.n:=5` have always
-// meant those texts.
+// Rules of postponement store their searches, so a term never changes its meaning. A new kind of
+// term is a new field: `json.n:1..5` and `json.n:=5` have always meant those texts.
 import { limits } from '../../../limits.ts';
 import { decimalOf, decimalText } from '../decimal.ts';
 

@@ -160,8 +160,9 @@ function readSecret(typed: string): string {
 }
 
 function readSecretFile(file: string): string {
+  let text: string;
   try {
-    return fileTextOf(readFileSync(file));
+    text = fileTextOf(readFileSync(file));
   } catch (error) {
     const { message } = error as Error;
     throw new CommandError(
@@ -169,6 +170,11 @@ function readSecretFile(file: string): string {
       error instanceof NotTextError ? `${file}: ${message}.` : message,
     );
   }
+  // An empty file is more likely a failed export than a wish to remove the secret.
+  if (text.trim() === '') {
+    throw new CommandError('usage', `${file} is empty.`);
+  }
+  return text;
 }
 
 /** Parses secret headers, each as `name: value` or `name=value`. An error never repeats them. */

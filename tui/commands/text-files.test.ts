@@ -76,6 +76,13 @@ test('a file that is not text is refused with its line and the cause', () =>
     }
   }));
 
+test("an empty file does not remove a webhook's headers", () =>
+  withTemporaryDirectory((directory) => {
+    const file = join(directory, 'headers');
+    writeFileSync(file, '\n');
+    assert.throws(() => readFlags(groupOptions, { webhookHeader: [`@${file}`] }), /is empty/);
+  }));
+
 test('a secret keeps its inner line ends, and the secret of a cluster keeps all its bytes', () =>
   withTemporaryDirectory(async (directory) => {
     const file = join(directory, 'secret');

@@ -95,12 +95,16 @@ test('the way of an import matters: dynamic or erased only where the table says 
   assert.is(importsOf('somewhere/else.ts', '').length, 1);
 });
 
-test('the SDK loads no package but undici', () => {
+/** The packages that an entry loads. The builds inline the one function of `@exodus/bytes`. */
+const packagesLoadedBy = (entry: string): string[] =>
+  [...reachablePackages(sources, entry)].filter((name) => name !== '@exodus/bytes');
+
+test('the SDK loads no package but undici before it opens a socket', () => {
   const entry = 'tui/client/client.ts';
   if (!existsSync(entry)) {
     return;
   }
-  expectNone([...reachablePackages(sources, entry)].filter((name) => name !== 'undici'));
+  expectNone(packagesLoadedBy(entry).filter((name) => name !== 'undici'));
 });
 
 test('the command line loads no part of the SDK before it runs a command', () => {
@@ -110,7 +114,7 @@ test('the command line loads no part of the SDK before it runs a command', () =>
 });
 
 test('the internal entry of the SDK loads no package', () => {
-  expectNone([...reachablePackages(sources, 'tui/client/internal.ts')]);
+  expectNone(packagesLoadedBy('tui/client/internal.ts'));
 });
 
 test('commands and screen reach the SDK only through its entries, and the screen reaches commands only as verbs', () => {

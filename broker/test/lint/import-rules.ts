@@ -329,7 +329,12 @@ export const layers: readonly Layer[] = [
     packages: ['(computed)'],
     node: true,
   },
-  { at: ['tui/main.ts'], ours: ['dynamic:tui/'], packages: [], node: false },
+  {
+    at: ['tui/main.ts'],
+    ours: ['tui/commands/shell/nodejs-version.ts', 'dynamic:tui/'],
+    packages: [],
+    node: false,
+  },
   {
     at: [
       'tui/commands/serve/',

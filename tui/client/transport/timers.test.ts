@@ -32,11 +32,12 @@ test('a call that may take 30 days waits for its response', async () => {
 });
 
 test('a combined signal still times out after a garbage collection', async () => {
-  const program = `const { eitherSignal, nextTick, sleep } = await import('${import.meta.resolve('./timers.js')}');
+  const program = `const { eitherSignal, nextTick, withTimeout } = await import('${import.meta.resolve('./timers.js')}');
     const either = eitherSignal(AbortSignal.timeout(100), new AbortController().signal);
     await nextTick();
     gc();
-    await sleep(30_000, either).catch(({ name }) => console.log(name));`;
+    await withTimeout(30_000, new Promise(() => {}), either);
+    console.log(either.reason?.name);`;
   assert.is(
     (await promisify(execFile)(process.execPath, ['--expose-gc', '--eval', program])).stdout,
     'TimeoutError\n',

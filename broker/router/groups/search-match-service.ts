@@ -266,11 +266,12 @@ export function postponementFieldsOf(
 ): Pick<GroupView, 'postponed' | 'postponedEarlier' | 'runnable' | 'postponeRule'> {
   const postponed = sumOf(parts, (part) => part.postponed ?? 0);
   const postponedEarlier = sumOf(parts, (part) => part.postponedEarlier ?? 0);
-  const runnable = sumOf(parts, (part) => part.runnable ?? 0);
+  const runnable = sumOf(parts, (part) => (part.postponed ? (part.runnable ?? Number.NaN) : 0));
   const rule = mergePartitionRules(parts.flatMap(({ postponeRule }) => postponeRule ?? []));
   return {
-    ...(postponed > 0 && { postponed, runnable }),
+    ...(postponed > 0 && { postponed }),
     ...(postponedEarlier > 0 && { postponedEarlier }),
+    ...(postponed > 0 && runnable >= 0 && { runnable }),
     ...(rule && { postponeRule: shownRuleOf(rule) }),
   };
 }

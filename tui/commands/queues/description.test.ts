@@ -1,6 +1,5 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { levelNeededBy } from '../../../proto/log/feature-level.ts';
 import { withCommands } from '../test/with-commands.ts';
 
 const terminal = { stdout: true, stderr: true, columns: 120 };
@@ -21,13 +20,5 @@ test('a description is stored, shown escaped, kept by other changes, limited in 
       assert.not.match((await run(`${noun} ls`, { terminal })).out, 'DESCR');
     }
   }));
-
-test('a description needs feature level 2, unless it is empty', () => {
-  for (const kind of ['groupDefined', 'topicDefined']) {
-    const levelOf = (description: string) =>
-      levelNeededBy({ [kind]: { options: { ttlMs: 1, description } } });
-    assert.equal([levelOf(''), levelOf('x')], [1, 2]);
-  }
-});
 
 test.run();

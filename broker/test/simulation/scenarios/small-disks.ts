@@ -9,6 +9,8 @@ import { ScenarioClient } from './scenario-client.ts';
  * A simulated cluster in which the queue `backlog` fills some disks. `orders` must survive that.
  */
 export class SmallDisks extends MovedPartition {
+  /** The delay between two messages of a flood. */
+  floodDelayMs = 20;
   readonly #filler: ScenarioClient;
 
   constructor(nodes: number, changes: Changes = {}) {
@@ -55,7 +57,7 @@ export class SmallDisks extends MovedPartition {
     const messages = bytes / fillingBytes;
     for (let sent = 0; sent < messages; sent++) {
       await this.wait(this.#filler.send(1, 'backlog', this.leader));
-      await this.pass(20);
+      await this.pass(this.floodDelayMs);
     }
     return this.lastResponse;
   }
@@ -106,6 +108,8 @@ export async function withPausedFollower(nodes: number, changes: Changes = {}) {
   await cluster.start();
   const [sound, full] = cluster.followers as [SimulatedNode, SimulatedNode];
   await cluster.shrink(full);
+  // A member gets every entry until its removal is complete (rule 64), which takes half a second.
+  cluster.floodDelayMs = 100;
 
   assert.is(await cluster.flood(), 'confirmed');
   assert.not.ok(cluster.isMember(full));

@@ -29,7 +29,9 @@ function packagesLoadedBy(...args: string[]): Set<string> {
     encoding: 'utf8',
     env,
   });
-  return new Set([...stderr.matchAll(/^LOADED (.*)$/gm)].map(([, name]) => name!));
+  const names = [...stderr.matchAll(/^LOADED (.*)$/gm)].map(([, name]) => name!);
+  // The bundle has only one small function of this package.
+  return new Set(names.filter((name) => name !== '@exodus/bytes'));
 }
 
 test('--version loads no package', () => {

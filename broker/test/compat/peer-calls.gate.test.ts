@@ -36,7 +36,7 @@ async function callTwice(caller: TestPeer, callee: TestPeer, to: string): Promis
     return 7;
   };
 
-  assert.is(await caller.network.call(to, { type: 'ping' }), 7);
+  assert.is(await caller.network.call(to, { type: 'stopping' }), 7);
   assert.is(await caller.network.call(to, { type: 'catalogEnd' }, controller.signal), 7);
 }
 

@@ -17,7 +17,9 @@ async function createFailing(
 ): Promise<void> {
   await client.queues.create({ name, retryDelayMs: 3_600_000 });
   await client.queue(name).send(orders(12));
-  for (const message of await client.queue(name).receiveBatch({ max: 12, waitMs: 0 })) {
+  // Without a name, the map would show the worker's host and process id.
+  const batch = { max: 12, waitMs: 0, consumer: 'biller' };
+  for (const message of await client.queue(name).receiveBatch(batch)) {
     await message.nack({ error });
   }
 }

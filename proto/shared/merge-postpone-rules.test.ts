@@ -13,7 +13,7 @@ test('the total rate has a share for each partition with matches, and is never b
   assert.is(totalOf('1/30d', [1, 1, 1, 1]), '2/30d');
 });
 
-test('a partition with an older leader counts as one that has matches', () => {
+test('a partition that reports no count counts as one that has matches', () => {
   const older = { since: 1, rate: '', maxLeased: 2 };
   const newer = { ...older, since: 0, partitions: 1, count: 5 };
   assert.is(mergePartitionRules([older, newer])!.maxLeased, 4);

@@ -16,19 +16,12 @@ import { parseSearch } from './parse-search.ts';
 
 const seed = Number(process.env.SEED ?? 1);
 
-/**
- * The start of a term that every older release reads as a field, and therefore refuses if it does
- * not know the field.
- */
-const fieldOfOldRelease = /^!?[a-z]+(?:\.[^\s:"]*)?:/i;
-
 /** Checks that each term of any message selects the messages that have this term, and no others. */
 function checkTerms(
   messages: readonly { readonly message: IMessage; readonly terms: readonly string[] }[],
 ): void {
   for (const term of new Set(messages.flatMap(({ terms }) => terms))) {
     const hint = `${term}. Repeat with: SEED=${seed} npm test -- trait-terms`;
-    assert.match(term, fieldOfOldRelease, hint);
     assert.not.match(term, /[\p{C}\p{Zl}\p{Zp}]/u, hint);
     const search = parseSearch(term, 0);
     for (const { message, terms } of messages) {

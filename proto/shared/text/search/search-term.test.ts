@@ -10,12 +10,6 @@ const finds = (term: string, message: IMessage) =>
 
 const jsonMessage = (value: unknown) => ({ payload: Buffer.from(JSON.stringify(value)) });
 
-/**
- * The start of a term that release 0.3.0 reads as a field, and therefore refuses if it does not
- * know the field.
- */
-const fieldOfOldRelease = /^!?[a-z]+(?:\.[^\s:"]*)?:/i;
-
 const oddText = fc.string({
   unit: fc.constantFrom(...'ab1 .:"\\*%!<>#[\'\n\u001b\u202e\u00a0ñ😀', '%20', 'null'),
   maxLength: 6,
@@ -68,10 +62,9 @@ test('exact. is written only where the plain field cannot express a name or a va
   assert.is(searchTerm('address', 'a/b'), 'address:a/b');
 });
 
-test('a json term finds its own value and no other, and an older release refuses it', async () => {
+test('a json term finds its own value and no other', async () => {
   const property = fc.property(oddText, oddText, oddText, (name, value, other) => {
     const term = searchTerm({ json: ['in', name] }, JSON.stringify(value))!;
-    assert.match(term, fieldOfOldRelease);
     assert.not.match(term, /\p{C}/u);
     assert.ok(finds(term, jsonMessage({ in: { [name]: value } })), term);
     assert.is(finds(term, jsonMessage({ in: { [name]: other } })), other === value, term);

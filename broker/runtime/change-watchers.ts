@@ -7,8 +7,8 @@ export class ChangeWatchers {
 
   /** Adds a callback. Returns a function that removes it. */
   add(callback: () => void, partition?: number): () => void {
-    const callbacks = this.#waiting.get(partition) ?? new Set();
-    this.#waiting.set(partition, callbacks.add(callback));
+    const callbacks = this.#waiting.getOrInsertComputed(partition, () => new Set());
+    callbacks.add(callback);
     return () => callbacks.delete(callback);
   }
 

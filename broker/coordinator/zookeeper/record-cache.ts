@@ -31,9 +31,7 @@ export class RecordCache {
   }
 
   #load(partition: number): Reading {
-    const evict = this.#evictions.get(partition) ?? (() => this.#readings.delete(partition));
-    this.#evictions.set(partition, evict);
-
+    const evict = this.#evictions.getOrInsert(partition, () => this.#readings.delete(partition));
     const reading = this.#read(partition, evict);
     this.#readings.set(partition, reading);
 

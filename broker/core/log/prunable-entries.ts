@@ -98,9 +98,7 @@ export class PrunableEntries implements MessageEndObserver {
     if (from >= end) {
       return;
     }
-    const intervals = this.#intervals.get(group) ?? new IntervalSet();
-    this.#intervals.set(group, intervals);
-    intervals.add(from, end);
+    this.#intervals.getOrInsertComputed(group, () => new IntervalSet()).add(from, end);
   }
 
   messageEnded(offset: number): void {

@@ -73,8 +73,7 @@ export class WaitingReceives {
       throw new BrokerError('limit_reached', { detail });
     }
 
-    const line = this.#kinds.get(receive.kind) ?? new Set();
-    this.#kinds.set(receive.kind, line.add(receive));
+    this.#kinds.getOrInsertComputed(receive.kind, () => new Set()).add(receive);
     this.#size += 1;
 
     const renewed = this.#ended.get(workerKey(receive.worker))?.pop();

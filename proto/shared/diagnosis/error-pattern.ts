@@ -149,8 +149,7 @@ export function groupByCause<T>(items: Iterable<T>, errorOf: (item: T) => string
     const text = errorOf(item);
     const id = causeIdOf(text);
     const error = errorLine(text);
-    const group = groups.get(id) ?? { id, error, items: [] };
-    groups.set(id, group);
+    const group = groups.getOrInsert(id, { id, error, items: [] });
     if (group.error !== error) {
       group.error = mergeErrors(group.error, error);
     }

@@ -25,7 +25,9 @@ for (const [cause, begin] of Object.entries(moves)) {
 
     begin(cluster, target);
     const waits: Promise<number>[] = [];
+    let hasHandedOver = false;
     while (cluster.record.replicas.includes(leader)) {
+      hasHandedOver ||= cluster.record.leader !== leader;
       const sentAt = time.now;
       const sending = cluster.client.send(1, 'orders', cluster.node(leader));
       waits.push(sending.then(() => time.now - sentAt));
@@ -33,6 +35,7 @@ for (const [cause, begin] of Object.entries(moves)) {
     }
     const longestMs = Math.max(...(await cluster.wait(Promise.all(waits))));
 
+    assert.ok(hasHandedOver, 'another node leads before the replica is taken away');
     const responses = cluster.trace.filter((line) => line.startsWith('carol sends to'));
     const unknown = responses.filter((line) => !/(confirmed|partition_unavailable)$/.test(line));
     assert.equal([responses.length, unknown], [waits.length + 1, []]);

@@ -20,7 +20,7 @@ const program = `
   });`;
 
 const unusedPackages =
-  '@grpc|node-zookeeper-client|pg|mysql2|knex|@fastify/swagger|yaml|@peculiar|@opentelemetry';
+  'ws|@grpc|node-zookeeper-client|pg|mysql2|knex|@fastify/swagger|yaml|@peculiar|@opentelemetry';
 const unused = new RegExp(
   `/listeners/mqtt/|/node_modules/(${unusedPackages})/|/fast-json-stringify/index`,
 );

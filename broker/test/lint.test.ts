@@ -99,7 +99,7 @@ test('the way of an import matters: dynamic or erased only where the table says 
 const packagesLoadedBy = (entry: string): string[] =>
   [...reachablePackages(sources, entry)].filter((name) => name !== '@exodus/bytes');
 
-test('the SDK loads no package but undici before it opens a socket', () => {
+test('the SDK loads no package but undici', () => {
   const entry = 'tui/client/client.ts';
   if (!existsSync(entry)) {
     return;

@@ -83,7 +83,7 @@ function importedModules(extension: '.js' | '.d.ts'): Set<string> {
 
 /**
  * Returns a module's declarations, changed so that they need neither TypeBox nor @types/node. Types
- * from Node, undici and ws appear only in classes that the entry points do not export.
+ * from Node and undici appear only in classes that the entry points do not export.
  */
 function standaloneTypes(module: string): string {
   const schemaTypes = `'./${relative(dirname(module), 'schema-types.js')}'`;
@@ -99,7 +99,7 @@ function standaloneTypes(module: string): string {
     .replace(relativeImport, (found) => found.replace(/\.ts(?=["']$)/, '.js'))
     .replace(/^import (?:type )?\{(.*)\} from 'typebox';$/gm, importSchemaTypes)
     .replaceAll('import("typebox")', `import(${schemaTypes})`)
-    .replace(/^import (?:type )?\{(.*)\} from '(?:undici|ws|node:).*';$/gm, declareUnknown)
+    .replace(/^import (?:type )?\{(.*)\} from '(?:undici|node:).*';$/gm, declareUnknown)
     .replace(/\bBuffer\b/g, 'Uint8Array')
     // A class with hidden members fits only itself. Without them, the client of `chasqui/testing`
     // fits too.
@@ -148,6 +148,6 @@ function clientManifest(): object {
         others.map(([entry, module]) => [entry.slice(2), [`cjs/${module}.d.ts`]]),
       ),
     },
-    dependencies: { undici: manifest.dependencies.undici, ws: manifest.dependencies.ws },
+    dependencies: { undici: manifest.dependencies.undici },
   };
 }

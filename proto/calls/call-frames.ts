@@ -15,33 +15,13 @@
  * a `Problem`.
  */
 
-import { limits } from '../limits.ts';
-
-/**
- * The WebSocket on the REST port that carries the calls send, receive and settle.
- * docs/internals/format.md describes it.
- */
-export const callSocket = {
-  path: '/v1/socket',
-  framesProtocol: 'chasqui.calls.2',
-  /** The response header that lists all protocols of a node, between commas. */
-  protocolsHeader: 'chasqui-socket-protocols',
-  messageBytesMax: limits.socketMessageBytesMax,
-  /** The most fragments into which a gateway may cut a message. Each takes memory. */
-  fragmentsMax: 256,
-  /** The size of the parts of a large response. Gateways limit messages, some to 32 KiB. */
-  partBytes: 16_384,
-  /** The most calls of a socket whose response is not written yet. */
-  openCallsMax: 256,
-  /**
-   * How often a client writes a pong to keep an idle socket open. A node closes a socket on which
-   * it reads nothing.
-   */
-  keepAliveMs: 20_000,
-} as const;
-
-/** The other end broke the protocol. */
-export class FrameError extends Error {}
+import {
+  allocateFrame,
+  FrameError,
+  type FrameSender,
+  maskFrame,
+  opcodes,
+} from './websocket-framing.ts';
 
 export const frameKinds = {
   /** `POST /v1/messages` with a packed batch. The response's `results` have runs. */
@@ -108,10 +88,11 @@ const fixedBytes = 9;
 const noHead: FrameHead = {};
 
 /**
- * Builds the payload of a WebSocket message. `head` is the JSON text of a `FrameHead`, or empty.
+ * Builds a message as a whole WebSocket frame. `head` is the JSON text of a `FrameHead`, or empty.
  * @throws RangeError if the head has more than 65,535 bytes.
  */
 export function encodeCallFrame(
+  sender: FrameSender,
   kind: number,
   id: number,
   head = '',
@@ -120,23 +101,26 @@ export function encodeCallFrame(
 ): Buffer {
   const headBytes = head === '' ? 0 : Buffer.byteLength(head);
   const bodyBytes = typeof body === 'string' ? Buffer.byteLength(body) : body.length;
-  const bodyStart = fixedBytes + headBytes;
-  const frame = Buffer.allocUnsafe(bodyStart + bodyBytes);
+  const length = fixedBytes + headBytes + bodyBytes;
+  const frame = allocateFrame(sender, opcodes.binary, length);
 
-  frame[0] = kind;
-  frame.writeUInt32BE(id, 1);
-  frame.writeUInt16BE(status, 5);
-  frame.writeUInt16BE(headBytes, 7);
+  const start = frame.length - length;
+  frame[start] = kind;
+  frame.writeUInt32BE(id, start + 1);
+  frame.writeUInt16BE(status, start + 5);
+  frame.writeUInt16BE(headBytes, start + 7);
 
+  const headStart = start + fixedBytes;
+  const bodyStart = headStart + headBytes;
   if (headBytes > 0) {
-    frame.write(head, fixedBytes);
+    frame.write(head, headStart);
   }
   if (typeof body === 'string') {
     frame.write(body, bodyStart);
   } else {
     frame.set(body, bodyStart);
   }
-  return frame;
+  return maskFrame(frame, start);
 }
 
 /**

@@ -1,14 +1,16 @@
 import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { FrameError } from './call-frames.ts';
 import { SocketResponseReader } from './socket-response-reader.ts';
+import { FrameError } from './websocket-framing.ts';
 
-/** Passes `body` in parts of `partBytes`. */
+/** Passes `body` in parts of `partBytes`, through a buffer that is overwritten after each. */
 function read(body: Buffer, partBytes: number, isPacked = true): SocketResponseReader {
   const reader = new SocketResponseReader(isPacked);
   for (let at = 0; at < body.length; at += partBytes) {
-    reader.add(body.subarray(at, at + partBytes));
+    const reused = Buffer.from(body.subarray(at, at + partBytes));
+    reader.add(reused);
+    reused.fill(0);
   }
   return reader;
 }

@@ -1,5 +1,5 @@
 import type { Delivery } from '../http/messages.ts';
-import { FrameError } from './call-frames.ts';
+import { FrameError } from './websocket-framing.ts';
 
 /** A delivery whose payload is the stored bytes, whatever its content type. */
 export type RawDelivery = Omit<Delivery, 'payload' | 'payloadBase64' | 'payloadText'> & {
@@ -9,7 +9,7 @@ export type RawDelivery = Omit<Delivery, 'payload' | 'payloadBase64' | 'payloadT
 const lineFeed = 10;
 
 /**
- * Puts a response together from its parts.
+ * Puts a response together from its parts, whose memory the caller may reuse.
  *
  * The response to a receive is *packed*. Its first line is the JSON of REST's response, in which
  * each `payload` is a size in bytes. The payloads follow that line, one after the other. So their
@@ -40,7 +40,7 @@ export class SocketResponseReader {
 
     const lineEnd = this.#isPacked ? part.indexOf(lineFeed) : -1;
     if (lineEnd < 0) {
-      this.#text.push(part);
+      this.#text.push(Buffer.from(part));
       return;
     }
 

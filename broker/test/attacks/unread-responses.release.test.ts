@@ -5,11 +5,16 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import codec from 'mqtt-packet';
 import * as assert from 'uvu/assert';
-import { callSocket, encodeCallFrame, frameKinds } from '../../../proto/calls/call-frames.ts';
+import { encodeCallFrame, frameKinds } from '../../../proto/calls/call-frames.ts';
+import {
+  buildWebSocketFrame,
+  callSocket,
+  opcodes,
+} from '../../../proto/calls/websocket-framing.ts';
 import { numbers } from '../mqtt/mqtt-node.ts';
 import { PacketClient } from '../mqtt/packet-client.ts';
 import { watchLoad } from '../rig/load-watch.ts';
-import { clientFrameOf, opcodes, openSocket } from '../rig/network/open-socket.ts';
+import { openSocket } from '../rig/network/open-socket.ts';
 import { lacksLinux, testUnless } from '../rig/test-unless.ts';
 import { slowly, waitUntil } from '../rig/wait-until.ts';
 import { type NodeProcess, withNodeProcess } from '../rig/with-node-process.ts';
@@ -161,17 +166,13 @@ async function flood(
 
 const repeated = (bytes: Buffer, times: number) =>
   Buffer.concat(new Array<Buffer>(times).fill(bytes));
-const pings = repeated(clientFrameOf(opcodes.ping), 10_000);
+const pings = repeated(buildWebSocketFrame('client', opcodes.ping, '', ''), 10_000);
 const anonymous = (path: string, headers = '') =>
   `GET ${path} HTTP/1.1\r\nhost: a\r\n${headers}\r\n`;
 const sdkSockets = (scene: Scene, count: number) =>
   scene.openWebSockets(count, 'http', callSocket.path, callSocket.framesProtocol);
 const framesOf = (count: number, kind: number, body: string | Buffer) =>
-  Buffer.concat(
-    numbers(count).map((_, at) =>
-      clientFrameOf(opcodes.binary, encodeCallFrame(kind, at + 1, '', body)),
-    ),
-  );
+  Buffer.concat(numbers(count).map((_, at) => encodeCallFrame('client', kind, at + 1, '', body)));
 
 function sqsReceive(queue: string, WaitTimeSeconds = 0): string {
   const time = new Date().toISOString().replace(/[-:]|\.\d+/g, '');
@@ -253,7 +254,12 @@ const loads: Record<string, (scene: Scene) => Promise<unknown>> = {
   },
   async 'subscribe and ping over MQTT on WebSockets'(scene) {
     const sockets = await scene.openWebSockets(60, 'ws', '/', 'mqtt');
-    await flood(scene, sockets, clientFrameOf(opcodes.binary, scene.subscriber), 1);
+    await flood(
+      scene,
+      sockets,
+      buildWebSocketFrame('client', opcodes.binary, '', scene.subscriber),
+      1,
+    );
     await scene.sendLarge('topics', 8);
     await flood(scene, sockets, pings, 2);
   },

@@ -239,7 +239,6 @@ export const layers: readonly Layer[] = [
       '(computed)',
       'type:pino',
       'typebox',
-      'ws',
     ],
     node: true,
   },
@@ -303,12 +302,7 @@ export const layers: readonly Layer[] = [
     node: true,
   },
   { at: ['migrations/'], ours: [], packages: ['type:knex'], node: false },
-  {
-    at: ['tui/client/'],
-    ours: ['proto/'],
-    packages: ['undici', 'type:ws', 'dynamic:ws', 'type:typebox'],
-    node: true,
-  },
+  { at: ['tui/client/'], ours: ['proto/'], packages: ['undici', 'type:typebox'], node: true },
   { at: ['tui/text/'], ours: [...sdkEntries, 'proto/'], packages: [], node: false },
   // Only types are imported: tui/payloads/decoder-libraries.ts loads each library on demand.
   {

@@ -14,16 +14,16 @@ import { newDirectory, run, stopwatch } from './release-rig.ts';
 const printTime = stopwatch('chasqui-client');
 const project = await newProject('project', tarball);
 
-test('the tarball brings only undici and ws, and runs a producer and a worker', async () => {
+test('the tarball brings only undici, and runs a producer and a worker', async () => {
   const installed = readdirSync(join(project, 'node_modules')).filter(
     (name) => !name.startsWith('.'),
   );
-  assert.equal(installed, ['chasqui-client', 'undici', 'ws']);
+  assert.equal(installed, ['chasqui-client', 'undici']);
   await assertProgramsRun(project);
   printTime();
 });
 
-test('the browser entry runs a producer and a worker without undici and ws', async () => {
+test('the browser entry runs a producer and a worker without undici', async () => {
   const cwd = newDirectory('browser');
   cpSync(join(project, 'node_modules/chasqui-client'), join(cwd, 'node_modules/chasqui-client'), {
     recursive: true,

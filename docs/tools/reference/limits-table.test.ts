@@ -8,7 +8,7 @@ import { mqttLimits } from '../../../broker/listeners/mqtt/mqtt-limits.ts';
 import { packetItemsMax } from '../../../broker/listeners/mqtt/packets/decode.ts';
 import { willBytesMax } from '../../../broker/router/quotas/full-quota-tracker.ts';
 import { lineBytesMax } from '../../../broker/start/create-logger.ts';
-import { callSocket } from '../../../proto/calls/call-frames.ts';
+import { callSocket } from '../../../proto/calls/websocket-framing.ts';
 import { limits } from '../../../proto/limits.ts';
 import { groupOptions } from '../../../proto/options.ts';
 import { scheduleOptions } from '../../../proto/schedule-options.ts';

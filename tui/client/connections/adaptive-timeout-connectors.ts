@@ -1,4 +1,4 @@
-import type { Socket } from 'node:net';
+import type { OnReadOpts, Socket } from 'node:net';
 import { buildConnector } from 'undici/index.js';
 
 /** Opens a connection. undici's own type leaves out that it returns the socket. */
@@ -20,9 +20,9 @@ export class AdaptiveTimeoutConnectors {
     this.#options = options;
   }
 
-  build(): Connector {
+  build(own: { readonly onread?: OnReadOpts } = {}): Connector {
     const withTimeout = (timeout: number) =>
-      buildConnector({ ...this.#options, timeout }) as Connector;
+      buildConnector({ ...this.#options, ...own, timeout }) as Connector;
     const usual = withTimeout(connectTimeoutMs.usual);
     const patient = withTimeout(connectTimeoutMs.slowNode);
 

@@ -1,56 +1,60 @@
-import { EventEmitter } from 'node:events';
+import { createRequire } from 'node:module';
 import type { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { WebSocket } from 'ws';
+import { decodeCallFrame, encodeCallFrame, frameKinds } from '../../../proto/calls/call-frames.ts';
 import {
+  buildWebSocketFrame,
   callSocket,
-  decodeCallFrame,
-  encodeCallFrame,
-  frameKinds,
-} from '../../../proto/calls/call-frames.ts';
+  opcodes,
+} from '../../../proto/calls/websocket-framing.ts';
 import { withClock } from '../test/with-clock.ts';
 import type { MessageCall, NodePool, SocketTry } from '../transport/message-call-types.ts';
 import { exchangeOnSocket } from '../transport/socket-exchange.ts';
 import { nextTick } from '../transport/timers.ts';
 import { CallSocket } from './call-socket.ts';
 
+const { Receiver } = createRequire(import.meta.url)('ws');
 const kindNames = new Map(Object.entries(frameKinds).map(([name, kind]) => [kind as number, name]));
 const receive = { kind: 'receive', group: { queue: 'q' } } as const;
 
-/** A socket whose other end is the test. The first call has the id 2. */
+/**
+ * A socket whose other end is the test. The library `ws` reads the frames there. The first call has
+ * the id 2.
+ */
 function open({ echoes = true } = {}) {
   const written: string[] = [];
   const seen = { writes: 0, holdsProcess: false };
-  const stream = new Duplex({
-    read() {},
-    writev(messages, done) {
-      seen.writes += 1;
-      for (const { chunk } of messages) {
-        const { kind, id, head, body } = decodeCallFrame(chunk);
-        written.push([kindNames.get(kind), id, ...Object.values(head), body].join(' ').trim());
-      }
-      done();
-    },
+  const receiver = new Receiver({ isServer: true });
+  receiver.on('message', (message: Buffer) => {
+    const { kind, id, head, body } = decodeCallFrame(message);
+    written.push([kindNames.get(kind), id, ...Object.values(head), body].join(' ').trim());
   });
+  receiver.on('pong', (message: Buffer) => written.push(`pong ${message}`.trim()));
+  receiver.on('conclude', (status: number) => written.push(`close ${status}`));
+  const write = (chunk: Buffer, _encoding: string, done: () => void) => {
+    seen.writes += 1;
+    receiver._write(chunk, 'buffer', done);
+  };
+  const stream = new Duplex({ read() {}, write });
   const hold = (holds: boolean) => () => (seen.holdsProcess = holds);
-  Object.assign(stream, { ref: hold(true), unref: hold(false), setTimeout: () => stream });
-  const webSocket = Object.assign(new EventEmitter(), {
-    OPEN: 1,
-    readyState: 1,
-    send: (message: Buffer) => stream.write(message),
-    pong: () => written.push('pong'),
-    close: (status: number) => written.push(`close ${status}`),
-  });
-  const socket = new CallSocket(webSocket as never as WebSocket, stream as Socket, 'a');
-  const heartbeat = () => stream.emit('data', Buffer.alloc(2));
-  const arrive = (message: Buffer) => {
-    stream.emit('data', message);
-    webSocket.emit('message', message);
+  const socket = new CallSocket(
+    Object.assign(stream, {
+      ref: hold(true),
+      unref: hold(false),
+      setTimeout: () => stream,
+    }) as never as Socket,
+    'a',
+  );
+  /** Passes bytes through a buffer that is overwritten afterwards, as the real one is. */
+  const arrive = (bytes: Buffer) => {
+    const reused = Buffer.from(bytes);
+    socket.read(reused);
+    reused.fill(0);
   };
   const respond = (id: number, body: string, status = 200) =>
-    arrive(encodeCallFrame(frameKinds.answer, id, '', body, status));
+    arrive(encodeCallFrame('node', frameKinds.answer, id, '', body, status));
   const call = (own: Partial<MessageCall> = {}, more: Partial<SocketTry> = {}) => {
     const outcomes: ReturnType<typeof JSON.parse>[] = [];
     const isTaken = socket.call({
@@ -68,7 +72,7 @@ function open({ echoes = true } = {}) {
     respond(1, '');
   }
   written.length = 0;
-  return { socket, stream, webSocket, seen, written, call, arrive, heartbeat, respond };
+  return { socket, seen, written, call, arrive, respond };
 }
 
 test('calls arrive as frames, and the token is repeated only when it changes', () => {
@@ -104,7 +108,7 @@ test('a settle shares its write with the receive that follows it, and leaves alo
   socket.destroy();
 });
 
-test('payloads and refusals reach their calls, and calls use REST while a large response arrives', () => {
+test('payloads and refusals outlive the read buffer, and calls use REST while a large response arrives', () => {
   const { socket, call, arrive, respond } = open();
   const small = call(receive);
   const refused = call();
@@ -113,7 +117,7 @@ test('payloads and refusals reach their calls, and calls use REST while a large 
   respond(3, '{"code":"forbidden"}', 403);
   const parts = ['{"messages":[{"payload":12}]}\n', ...'123456789'];
   for (const part of parts) {
-    arrive(encodeCallFrame(frameKinds.part, 4, '', part));
+    arrive(encodeCallFrame('node', frameKinds.part, 4, '', part));
   }
   assert.not(call().isTaken);
   respond(4, 'end');
@@ -161,7 +165,8 @@ test('a call times out at its own time, however short, and the socket stays', ()
 
 test('a socket with heartbeats outlasts a timeout, and a silent one takes no call until it receives data from the node', () =>
   withClock(async (pass) => {
-    const { socket, call, heartbeat } = open();
+    const { socket, call, arrive } = open();
+    const heartbeat = () => arrive(buildWebSocketFrame('node', opcodes.pong, '', ''));
     const slow = call({}, { timeoutMs: 4_000 });
     await pass(2_000);
     heartbeat();
@@ -204,13 +209,14 @@ test('only a call that lasts is watched for a silent node', () =>
 
 test('an idle socket stays open and does not keep the process alive', () =>
   withClock(async (pass) => {
-    const { socket, call, respond, seen, written } = open();
+    const { socket, call, respond, seen, written, arrive } = open();
     call();
     assert.ok(seen.holdsProcess);
     respond(2, '{}');
     assert.not(seen.holdsProcess);
+    arrive(buildWebSocketFrame('node', opcodes.ping, 'hi', ''));
     await pass(callSocket.keepAliveMs * 2);
-    assert.equal(written.slice(1), ['pong', 'pong']);
+    assert.equal(written.slice(1), ['pong hi', 'pong', 'pong']);
     assert.ok(call().isTaken);
     socket.destroy();
     await socket.closed;
@@ -225,33 +231,24 @@ test('a socket takes no call after its process was suspended', () => {
 test('a socket that the node retires completes its open calls, takes no more, and closes', async () => {
   const { socket, call, arrive, respond } = open();
   const first = call();
-  arrive(encodeCallFrame(frameKinds.retire, 0));
+  arrive(encodeCallFrame('node', frameKinds.retire, 0));
   assert.not(call().isTaken);
   respond(2, '{}', 201);
   assert.equal([await socket.closed, first.outcomes], [false, [{}]]);
 });
 
 test('open calls fail when the socket closes or carries nonsense', async () => {
-  const breaks: Record<string, (opened: ReturnType<typeof open>) => void> = {
-    'connection lost': ({ stream }) => stream.emit('end'),
-    'invalid opcode': ({ webSocket }) => webSocket.emit('error', new Error('invalid opcode')),
-    shorter: ({ arrive }) => arrive(Buffer.from('<html>')),
-    JSON: ({ respond }) => respond(2, '{'),
-  };
-  for (const [cause, breakSocket] of Object.entries(breaks)) {
-    const opened = open();
-    const lost = opened.call();
-    breakSocket(opened);
-    assert.ok(await opened.socket.closed);
-    assert.match(lost.outcomes.join(), cause);
+  const nonsense = [
+    buildWebSocketFrame('node', opcodes.binary, '<html>', ''),
+    encodeCallFrame('node', frameKinds.answer, 2, '', '{', 200),
+  ];
+  for (const bytes of [buildWebSocketFrame('node', opcodes.close, '', ''), ...nonsense]) {
+    const { socket, call, arrive } = open();
+    const lost = call();
+    arrive(bytes);
+    assert.ok(await socket.closed);
+    assert.match(lost.outcomes.join(), /connection lost|shorter|JSON/);
   }
-});
-
-test('a socket takes no call after a close frame', () => {
-  const { socket, webSocket, call } = open();
-  webSocket.readyState = 2;
-  assert.not(call().isTaken);
-  socket.destroy();
 });
 
 test('a call that is too large for a socket opens none', async () => {

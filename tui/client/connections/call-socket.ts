@@ -1,12 +1,12 @@
 import type { Socket } from 'node:net';
-import type { WebSocket } from 'ws';
-import {
-  callSocket,
-  decodeCallFrame,
-  encodeCallFrame,
-  frameKinds,
-} from '../../../proto/calls/call-frames.ts';
+import { decodeCallFrame, encodeCallFrame, frameKinds } from '../../../proto/calls/call-frames.ts';
 import { SocketResponseReader } from '../../../proto/calls/socket-response-reader.ts';
+import {
+  buildWebSocketFrame,
+  callSocket,
+  opcodes,
+  WebSocketReader,
+} from '../../../proto/calls/websocket-framing.ts';
 import { keepPayloadText } from '../receive/payload-bytes.ts';
 import { ExchangeError } from '../transport/http-exchange.ts';
 import { abortGraceMs } from '../transport/long-poll-exchange.ts';
@@ -42,8 +42,9 @@ const doubtfulMs = 1_000;
 /** A socket is closed after this long in doubt. */
 const doubtMsMax = 60_000;
 const headLengthMax = 1_024;
+const frameBytesMax = callSocket.messageBytesMax + 8;
 const echoId = 1;
-const normalClosure = 1000;
+const normalClosure = new Uint8Array([0x03, 0xe8]);
 
 /**
  * The client's end of a WebSocket that carries calls. It keeps the process alive only while a try
@@ -61,7 +62,9 @@ export class CallSocket {
   /** Called when a socket in doubt receives data from the node again. */
   onDoubtEnd: (() => void) | undefined;
   readonly #socket: Socket;
-  readonly #webSocket: WebSocket;
+  readonly #reader = new WebSocketReader('node', callSocket.messageBytesMax, (...message) =>
+    this.#take(...message),
+  );
   /**
    * The calls without a response, by id. A call that was given up keeps its slot, because the node
    * still counts it.
@@ -82,10 +85,11 @@ export class CallSocket {
   #isSweepDue = false;
   /** The response whose parts are arriving. */
   #arriving: SocketResponseReader | undefined;
+  /** A settle's frame that waits for the next frame of this tick. */
+  #held: Buffer | undefined;
 
-  /** `socket` is the connection that carries `webSocket`. `token` is the token of the upgrade. */
-  constructor(webSocket: WebSocket, socket: Socket, token: string) {
-    this.#webSocket = webSocket;
+  /** `token` is the token of the upgrade. */
+  constructor(socket: Socket, token: string) {
     this.#socket = socket;
     this.#token = token;
     const keepAlive = setInterval(() => this.#keepAlive(), callSocket.keepAliveMs).unref();
@@ -98,9 +102,6 @@ export class CallSocket {
     socket.on('error', (error) => {
       cause = error;
     });
-    webSocket.on('error', (error) => socket.destroy(error));
-    webSocket.on('message', (message: Buffer) => this.#take(message));
-    socket.prependListener('data', () => this.#recordInput());
     socket.on('end', () => socket.destroy());
     this.closed = new Promise((resolve) => {
       socket.once('close', () => {
@@ -116,11 +117,11 @@ export class CallSocket {
     // The echo proves that a message of the size of a part passes both ways, before any call
     // depends on that.
     const echoBody = ' '.repeat(callSocket.partBytes);
-    webSocket.send(encodeCallFrame(frameKinds.echo, echoId, '', echoBody));
+    socket.write(encodeCallFrame('client', frameKinds.echo, echoId, '', echoBody));
   }
 
   get isOpen(): boolean {
-    return !this.#socket.destroyed && this.#webSocket.readyState === this.#webSocket.OPEN;
+    return !this.#socket.destroyed;
   }
 
   /** Whether a call waits for its response. The node then sends heartbeats. */
@@ -151,19 +152,19 @@ export class CallSocket {
       return false;
     }
     const head = headOf(call);
-    if (head.length > headLengthMax || call.body.length > callSocket.messageBytesMax) {
+    if (head.length > headLengthMax || call.body.length > frameBytesMax) {
       return false;
     }
 
     this.#lastId += 1;
     const id = this.#lastId;
-    const frame = encodeCallFrame(frameKinds[call.kind], id, head, call.body);
-    if (frame.length > callSocket.messageBytesMax) {
+    const frame = encodeCallFrame('client', frameKinds[call.kind], id, head, call.body);
+    if (frame.length > frameBytesMax) {
       return false;
     }
 
     if (token !== this.#token) {
-      this.#write(encodeCallFrame(frameKinds.token, 0, '', token));
+      this.#write(encodeCallFrame('client', frameKinds.token, 0, '', token));
     }
     this.#token = token;
     this.#usedAt = begun;
@@ -198,6 +199,22 @@ export class CallSocket {
     return true;
   }
 
+  /** Reads the next bytes from the node. It keeps no reference to `chunk`. */
+  read(chunk: Buffer): void {
+    this.receivedCount += 1;
+    this.#lastSeenAt = performance.now();
+    if (this.#doubtedAt !== undefined) {
+      this.#doubtedAt = undefined;
+      this.onDoubtEnd?.();
+    }
+
+    try {
+      this.#reader.read(chunk);
+    } catch (error) {
+      this.#socket.destroy(error as Error);
+    }
+  }
+
   /** Takes no calls until the node sends data again, unless it has done so after `silentSince`. */
   doubt(silentSince: number): void {
     if (this.#lastSeenAt > silentSince || !this.#hasEcho) {
@@ -221,8 +238,7 @@ export class CallSocket {
   }
 
   destroy(): void {
-    this.#webSocket.close(normalClosure);
-    this.#socket.uncork();
+    this.#write(buildWebSocketFrame('client', opcodes.close, '', normalClosure));
     this.#socket.destroy();
   }
 
@@ -239,9 +255,14 @@ export class CallSocket {
     this.#socket.destroy(new Error('the connection has gone silent'));
   }
 
-  #write(frame: Buffer): void {
-    this.#webSocket.send(frame);
-    this.#socket.uncork();
+  #write(frame: Buffer | undefined): void {
+    const held = this.#held;
+    this.#held = undefined;
+
+    const bytes = held && frame ? Buffer.concat([held, frame]) : (held ?? frame);
+    if (bytes !== undefined && this.isOpen) {
+      this.#socket.write(bytes);
+    }
   }
 
   /**
@@ -249,26 +270,17 @@ export class CallSocket {
    * share a write.
    */
   #writeSoon(frame: Buffer): void {
-    const socket = this.#socket;
-    socket.uncork();
-    socket.cork();
-    this.#webSocket.send(frame);
-    void Promise.resolve().then(() => process.nextTick(() => socket.uncork()));
-  }
-
-  #recordInput(): void {
-    this.receivedCount += 1;
-    this.#lastSeenAt = performance.now();
-    if (this.#doubtedAt !== undefined) {
-      this.#doubtedAt = undefined;
-      this.onDoubtEnd?.();
+    if (this.#held !== undefined) {
+      this.#write(undefined);
     }
+    this.#held = frame;
+    void Promise.resolve().then(() => process.nextTick(() => this.#write(undefined)));
   }
 
   #keepAlive(): void {
     const now = performance.now();
     this.#retireIfStale(now);
-    this.#webSocket.pong();
+    this.#write(buildWebSocketFrame('client', opcodes.pong, '', ''));
     this.#keptAliveAt = now;
   }
 
@@ -346,7 +358,7 @@ export class CallSocket {
   }
 
   #cancel(id: number): void {
-    this.#write(encodeCallFrame(frameKinds.cancel, id));
+    this.#write(encodeCallFrame('client', frameKinds.cancel, id));
   }
 
   /** Ends the try of a call. Returns it, unless it had ended before. */
@@ -367,15 +379,13 @@ export class CallSocket {
     return attempt;
   }
 
-  #take(message: Buffer): void {
-    if (this.#socket.destroyed) {
-      return;
-    }
-
-    try {
-      this.#takeFrame(message);
-    } catch (error) {
-      this.#socket.destroy(error as Error);
+  #take(opcode: number, payload: Buffer): void {
+    if (opcode === opcodes.close) {
+      this.destroy();
+    } else if (opcode === opcodes.ping) {
+      this.#write(buildWebSocketFrame('client', opcodes.pong, '', payload));
+    } else if (opcode !== opcodes.pong) {
+      this.#takeFrame(payload);
     }
   }
 

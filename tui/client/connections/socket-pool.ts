@@ -1,5 +1,5 @@
 import { setTimeout } from 'node:timers/promises';
-import { callSocket } from '../../../proto/calls/call-frames.ts';
+import { callSocket } from '../../../proto/calls/websocket-framing.ts';
 import { limits } from '../../../proto/limits.ts';
 import type { HttpResponse } from '../transport/http-exchange.ts';
 import type { NodePool, SocketTry } from '../transport/message-call-types.ts';

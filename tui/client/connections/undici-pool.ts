@@ -2,7 +2,7 @@ import type { Socket } from 'node:net';
 import * as tls from 'node:tls';
 // Imported by file name, because Bun replaces plain `undici` with its own incomplete version.
 import { type buildConnector, Pool, ProxyAgent } from 'undici/index.js';
-import { callSocket } from '../../../proto/calls/call-frames.ts';
+import { callSocket } from '../../../proto/calls/websocket-framing.ts';
 import { certificatesOf } from '../../../proto/shared/text/pem-text.ts';
 import {
   AdaptiveTimeoutConnectors,

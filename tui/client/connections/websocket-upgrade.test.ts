@@ -8,7 +8,7 @@ import * as assert from 'uvu/assert';
 import { makeDevCertificates } from '../../../broker/admin/dev-certificates.ts';
 import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-directory.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
-import { callSocket } from '../../../proto/calls/call-frames.ts';
+import { callSocket } from '../../../proto/calls/websocket-framing.ts';
 import { ScriptedSockets } from '../test/scripted-sockets.ts';
 import { AdaptiveTimeoutConnectors } from './adaptive-timeout-connectors.ts';
 import { upgradeToWebSocket } from './websocket-upgrade.ts';
@@ -21,7 +21,7 @@ const outcomeOf = (url: URL, options: object, token: string) =>
   );
 
 function grantOf(request: string): string {
-  const key = /sec-websocket-key: (.*)/i.exec(request)![1];
+  const key = /sec-websocket-key: (.*)/.exec(request)![1];
   const accept = createHash('sha1')
     .update(`${key}258EAFA5-E914-47DA-95CA-C5AB0DC85B11`)
     .digest('base64');
@@ -49,9 +49,9 @@ test('an upgrade counts only if its response is what RFC 6455 demands', async ()
   ] as const;
   try {
     assert.is(await outcomeOf(url, {}, 't'), 'granted');
-    assert.match(await outcomeOf(url, {}, 't\r\nx: y'), 'Invalid character in header');
+    assert.match(await outcomeOf(url, {}, 't\r\nx: y'), 'cannot hold this token');
     for (change of wrongs) {
-      assert.is.not(await outcomeOf(url, {}, 't'), 'granted', change[0]);
+      assert.match(await outcomeOf(url, {}, 't'), 'not granted', change[0]);
     }
   } finally {
     server.close();

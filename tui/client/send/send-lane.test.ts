@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { patienceMs } from '../../../broker/test/rig/wait-until.ts';
-import { callSocket } from '../../../proto/calls/call-frames.ts';
+import { callSocket } from '../../../proto/calls/websocket-framing.ts';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import type { Cluster } from '../../../proto/http/cluster.ts';
 import { ChasquiError } from '../chasqui-error.ts';

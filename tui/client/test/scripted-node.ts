@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { freePorts } from '../../../broker/test/rig/network/free-ports.ts';
-import { callSocket } from '../../../proto/calls/call-frames.ts';
 import { packedBatchType } from '../../../proto/calls/packed-batch-media-types.ts';
+import { callSocket } from '../../../proto/calls/websocket-framing.ts';
 import { type ErrorCode, errorCatalogue } from '../../../proto/error-catalogue.ts';
 import { identityHeader } from '../../../proto/http/broker-identity-header.ts';
 import { clusterPaths, pollHeader, pollPaths } from '../../../proto/http/paths.ts';

@@ -29,15 +29,15 @@ export class ScriptedSockets {
   calls = 0;
   readonly #script: Script;
   readonly #server = new WebSocketServer({ noServer: true });
-  readonly #open = new Set<WebSocket>();
+  readonly #open = new Set<Duplex>();
 
   constructor(script: Script) {
     this.#script = script;
   }
 
   accept(request: IncomingMessage, socket: Duplex): void {
+    this.#open.add(socket.on('close', () => this.#open.delete(socket)));
     this.#server.handleUpgrade(request, socket, Buffer.alloc(0), (webSocket) => {
-      this.#open.add(webSocket.on('close', () => this.#open.delete(webSocket)));
       const headers = { authorization: request.headers.authorization };
       webSocket.on('error', () => {});
       webSocket.on('message', (message: Buffer) => {
@@ -45,9 +45,9 @@ export class ScriptedSockets {
         if (frame.kind === frameKinds.token) {
           headers.authorization = `Bearer ${frame.body}`;
         } else if (frame.kind === frameKinds.echo) {
-          respond(webSocket, frame, 200, frame.body);
+          respond(socket, frame, 200, frame.body);
         } else {
-          void this.#call(webSocket, frame, { ...headers });
+          void this.#call(webSocket, socket, frame, { ...headers });
         }
       });
     });
@@ -60,7 +60,8 @@ export class ScriptedSockets {
   }
 
   async #call(
-    socket: WebSocket,
+    webSocket: WebSocket,
+    socket: Duplex,
     frame: DecodedCallFrame,
     headers: IncomingMessage['headers'],
   ): Promise<void> {
@@ -72,7 +73,7 @@ export class ScriptedSockets {
       body: JSON.parse(String(frame.body)),
     };
     const scripted = await this.#script(asked);
-    if (socket.readyState !== socket.OPEN) {
+    if (webSocket.readyState !== webSocket.OPEN) {
       return;
     }
     if (scripted.drop || scripted.cut) {
@@ -96,19 +97,19 @@ function pathOf({ head: { queue, subscription } }: DecodedCallFrame): string {
 }
 
 function respond(
-  socket: WebSocket,
+  socket: Duplex,
   { id }: DecodedCallFrame,
   status: number,
   body: string | Buffer,
 ): void {
-  socket.send(encodeCallFrame(frameKinds.answer, id, '', body, status));
+  socket.write(encodeCallFrame('node', frameKinds.answer, id, '', body, status));
 }
 
 /**
  * Loses the open calls of a socket. It is retired first, or its client would stay with REST for a
  * minute.
  */
-function drop(socket: WebSocket): void {
-  socket.send(encodeCallFrame(frameKinds.retire, 0));
-  socket.terminate();
+function drop(socket: Duplex): void {
+  socket.write(encodeCallFrame('node', frameKinds.retire, 0));
+  socket.destroy();
 }

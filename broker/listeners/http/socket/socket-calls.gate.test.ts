@@ -3,11 +3,12 @@ import { once } from 'node:events';
 import { request } from 'node:http';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { callSocket, encodeCallFrame, frameKinds } from '../../../../proto/calls/call-frames.ts';
+import { frameKinds } from '../../../../proto/calls/call-frames.ts';
+import { callSocket } from '../../../../proto/calls/websocket-framing.ts';
 import { type Chasqui, connect } from '../../../../tui/client/client.ts';
 import { rejection } from '../../../../tui/client/test/rejection.ts';
 import { withNodeAndClient } from '../../../../tui/client/test/with-node.ts';
-import { openSocket } from '../../../test/rig/network/open-socket.ts';
+import { messageOf, openSocket } from '../../../test/rig/network/open-socket.ts';
 import { waitUntil } from '../../../test/rig/wait-until.ts';
 import { type TestNode, withNode } from '../../../test/rig/with-node.ts';
 
@@ -117,12 +118,12 @@ test('a waiting receive ends when it is cancelled or its socket closes', () =>
 test('a socket is closed for a malformed or oversized message, a repeated id, and too many open calls', () =>
   withQueue(async (node) => {
     const poll = (id: number, body = longPoll) =>
-      encodeCallFrame(frameKinds.receive, id, JSON.stringify(queue), body);
+      messageOf(frameKinds.receive, id, JSON.stringify(queue), body);
     const many = Array.from({ length: callSocket.openCallsMax + 1 }, (_, at) => poll(at + 1));
     const malformed = [
       Buffer.alloc(0),
       poll(0),
-      encodeCallFrame(frameKinds.receive, 1, '{'),
+      messageOf(frameKinds.receive, 1, '{'),
       poll(1, longPoll.padEnd(70_000)),
     ];
     for (const messages of [...malformed.map((one) => [one]), [poll(1), poll(1)], many]) {

@@ -1,14 +1,12 @@
 import type { FastifyRequest } from 'fastify';
-import type { WebSocket } from 'ws';
 import {
-  callSocket,
   type DecodedCallFrame,
   decodeCallFrame,
   encodeCallFrame,
-  FrameError,
   type FrameHead,
   frameKinds,
 } from '../../../../proto/calls/call-frames.ts';
+import { callSocket, FrameError } from '../../../../proto/calls/websocket-framing.ts';
 import { ReceiveRequest, SendMessages, SettleRequest } from '../../../../proto/http/messages.ts';
 import { limits } from '../../../../proto/limits.ts';
 import { HighChurnMap } from '../../../../proto/shared/high-churn-map.ts';
@@ -106,11 +104,7 @@ export class SocketCalls {
   #token: string | undefined;
   #isClosing = false;
 
-  constructor(
-    upgrade: FastifyRequest,
-    webSocket: WebSocket,
-    { edge, schemas, idleMs }: SocketOptions,
-  ) {
+  constructor(upgrade: FastifyRequest, { edge, schemas, idleMs }: SocketOptions) {
     const { socket, headers } = upgrade;
     this.#edge = edge;
     this.#schemas = schemas;
@@ -123,7 +117,7 @@ export class SocketCalls {
     const onMessage = (message: Buffer) => this.#take(decodeCallFrame(message));
     const memory = new SocketMemory(socket, edge.router.memory, this.#user);
     const onRead = (heldBytes: number) => memory.afterRead(heldBytes);
-    this.#webSocket = new ServerWebSocket(webSocket, socket, {
+    this.#webSocket = new ServerWebSocket(socket, {
       idleMs,
       onMessage,
       onRead,
@@ -139,7 +133,7 @@ export class SocketCalls {
 
   /** Asks the client to make its next calls elsewhere. */
   retire(): void {
-    this.#webSocket.write(encodeCallFrame(frameKinds.retire, 0));
+    this.#webSocket.write(encodeCallFrame('node', frameKinds.retire, 0));
   }
 
   /** Closes the socket as soon as its open calls have their responses. */
@@ -340,18 +334,30 @@ export class SocketCalls {
     // Other refusals have the request's id in their body.
     const head = status === 207 ? JSON.stringify({ requestId: requestIdOf(call.requestId) }) : '';
     const rest = restFrom > 0 ? last.subarray(restFrom) : last;
-    const frame = encodeCallFrame(frameKinds.answer, call.id, head, rest, status);
+    const frame = encodeCallFrame('node', frameKinds.answer, call.id, head, rest, status);
     this.#webSocket.write(frame, (error) => {
       this.#unsent.written(reservation);
       this.#end(call, status, error);
     });
   }
 
+  /**
+   * Writes bytes of a response as parts. Full parts are not copied: they all have the same header.
+   */
   #writeParts(id: number, bytes: Uint8Array): void {
     const { partBytes } = callSocket;
+    let header: Buffer | undefined;
     for (let at = 0; at < bytes.length; at += partBytes) {
       const part = bytes.subarray(at, at + partBytes);
-      this.#webSocket.write(encodeCallFrame(frameKinds.part, id, '', part));
+      if (header !== undefined && part.length === partBytes) {
+        this.#webSocket.write(header);
+        this.#webSocket.write(part);
+        continue;
+      }
+
+      const frame = encodeCallFrame('node', frameKinds.part, id, '', part);
+      header = frame.subarray(0, -part.length);
+      this.#webSocket.write(frame);
     }
   }
 

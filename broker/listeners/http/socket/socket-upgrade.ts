@@ -1,7 +1,7 @@
 import { type IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import { callSocket } from '../../../../proto/calls/call-frames.ts';
+import { callSocket } from '../../../../proto/calls/websocket-framing.ts';
 import { BrokerError } from '../../../core/broker-error.ts';
 import { addRoute, type RestRoute, type RouteContext } from '../request-middleware.ts';
 import { type CallSchemas, compileSchemas, SocketCalls } from './socket-calls.ts';
@@ -25,13 +25,20 @@ export class SocketRegistry {
   readonly #edge: RouteContext;
   readonly #idleMs: number;
   #schemas: CallSchemas | undefined;
+  /**
+   * Whether Node can choose the requests to upgrade, as it does from 24.9 on. Otherwise it would
+   * also upgrade the REST requests of clients that offer HTTP/2, such as Java's.
+   */
+  readonly #isOffered: boolean;
 
   constructor(app: FastifyInstance, edge: RouteContext, idleMs: number) {
     this.#edge = edge;
     this.#idleMs = idleMs;
+    this.#isOffered = 'shouldUpgradeCallback' in app.server;
+    if (!this.#isOffered) {
+      return;
+    }
 
-    // Node would otherwise also upgrade the REST requests of clients that offer HTTP/2, such as
-    // Java's.
     Object.assign(app.server, { shouldUpgradeCallback: asksForSocket });
 
     // The request takes the usual way through the hooks, so a refusal is an ordinary error
@@ -57,7 +64,7 @@ export class SocketRegistry {
   /** Returns the route. If the socket carries it, its responses offer the socket. */
   offerAt(route: RestRoute): RestRoute {
     const { method, url } = route.options;
-    if (method !== 'POST' || !socketPaths.test(url)) {
+    if (!this.#isOffered || method !== 'POST' || !socketPaths.test(url)) {
       return route;
     }
 
@@ -102,8 +109,8 @@ export class SocketRegistry {
     socket.once('close', () => memory[Symbol.dispose]());
 
     this.#schemas ??= compileSchemas(request);
-    const options = { edge, schemas: this.#schemas, idleMs: this.#idleMs };
-    const calls = new SocketCalls(request, acceptWebSocket(reply), options);
+    acceptWebSocket(reply, callSocket.framesProtocol);
+    const calls = new SocketCalls(request, { edge, schemas: this.#schemas, idleMs: this.#idleMs });
     this.#open.add(calls);
     socket.once('close', () => this.#open.delete(calls));
   }

@@ -1,31 +1,31 @@
 import { once } from 'node:events';
-import * as ws from 'ws';
+import { WebSocket } from 'ws';
 import {
-  callSocket,
   decodeCallFrame,
   encodeCallFrame,
   type FrameHead,
   frameKinds,
 } from '../../../../proto/calls/call-frames.ts';
+import { callSocket, WebSocketReader } from '../../../../proto/calls/websocket-framing.ts';
 import type { TestNode } from '../with-node.ts';
 
 export type Body = string | Buffer;
 type SocketResponse = { status: number; head: FrameHead; body: Buffer; parts: number };
 
-export const opcodes = { continuation: 0, binary: 2, close: 8, ping: 9, pong: 10 };
+/** A message without its WebSocket header. */
+export function messageOf(kind: number, id: number, head = '', body: Body = ''): Buffer {
+  let message: Buffer | undefined;
+  new WebSocketReader('node', 1e6, (_, payload) => (message = payload)).read(
+    encodeCallFrame('node', kind, id, head, body),
+  );
+  return message!;
+}
 
-/** The library's framing, which its types leave out. */
-const { Sender } = ws as unknown as { Sender: { frame(data: Buffer, options: object): Buffer[] } };
-
-/** A client's WebSocket frame, for a test that writes to the connection itself. */
-export const clientFrameOf = (opcode: number, payload: Body = '', fin = true): Buffer =>
-  Buffer.concat(Sender.frame(Buffer.from(payload), { opcode, fin, mask: true }));
-
-/** A socket that makes calls without the SDK. */
+/** A socket whose WebSocket framing is that of a library, not the SDK's. */
 export async function openSocket({ address, token }: Pick<TestNode, 'address' | 'token'>) {
   const offers = ['chasqui.calls.9', callSocket.framesProtocol];
   const headers = { authorization: `Bearer ${token}` };
-  const socket = new ws.WebSocket(address.replace('http', 'ws') + callSocket.path, offers, {
+  const socket = new WebSocket(address.replace('http', 'ws') + callSocket.path, offers, {
     headers,
   });
   await once(socket, 'open');
@@ -42,13 +42,13 @@ export async function openSocket({ address, token }: Pick<TestNode, 'address' | 
   });
   const call = (kind: keyof typeof frameKinds, head: FrameHead, body: Body = '') =>
     new Promise<SocketResponse>((resolve) => {
-      socket.send(encodeCallFrame(frameKinds[kind], waiting.size + 1, JSON.stringify(head), body));
+      socket.send(messageOf(frameKinds[kind], waiting.size + 1, JSON.stringify(head), body));
       waiting.set(waiting.size + 1, resolve);
     });
   return {
     socket,
     call,
-    cancelLast: () => socket.send(encodeCallFrame(frameKinds.cancel, waiting.size)),
-    useToken: (next: string) => socket.send(encodeCallFrame(frameKinds.token, 0, '', next)),
+    cancelLast: () => socket.send(messageOf(frameKinds.cancel, waiting.size)),
+    useToken: (next: string) => socket.send(messageOf(frameKinds.token, 0, '', next)),
   };
 }

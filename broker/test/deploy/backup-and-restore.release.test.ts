@@ -1,5 +1,7 @@
-import { dirname } from 'node:path';
+import { mkdirSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import * as assert from 'uvu/assert';
+import { unpackFixture } from '../compat/old-data.ts';
 import type { Shell } from '../readme/with-shell.ts';
 import { testUnless } from '../rig/test-unless.ts';
 import { installing, outputOf, provision } from './follow-guide.ts';
@@ -32,7 +34,7 @@ async function expectMessages(shell: Shell, payloads: readonly string[]): Promis
 
 async function expectFailure(shell: Shell, command: string, code: number, text: RegExp) {
   const { output, exitCode } = await shell.run(command, installing);
-  assert.match(output, text);
+  assert.match(output, text, output);
   assert.is(exitCode, code, output);
 }
 
@@ -101,13 +103,32 @@ async function failBackup(shell: Shell): Promise<void> {
   assert.not.match(await asRoot(shell, 'ls /var/lib'), 'chasqui-transfer');
 }
 
-test('backups from cron are restored onto the same servers, and a failed run keeps the last set', () =>
+/** The servers of this set ran release 0.7.0, and pinned feature level 10. */
+async function restoreOldSet({ shell, env }: Laptop): Promise<void> {
+  const set = join(env.HOME!, 'old-set');
+  mkdirSync(set);
+  unpackFixture('old-backup-set-87ad01de', set);
+
+  for (const address of ['203.0.113.2', '203.0.113.3']) {
+    await outputOf(shell, `ssh admin@${address} sudo systemctl start mariadb`);
+  }
+  await outputOf(shell, `${provision} restore ${set} --yes`);
+
+  const { counts } = JSON.parse(await asRoot(shell, 'chasqui queue info logged-3 --json'));
+  assert.equal([counts.acked, counts.dead, counts.ready], [1, 1, 22]);
+  const pin = await asRoot(shell, 'grep MAX_FEATURE_LEVEL /etc/chasqui/chasqui.env');
+  assert.is(pin, 'CHASQUI_NODE_MAX_FEATURE_LEVEL=11');
+  await expectNothingLeft(shell);
+}
+
+test('backups from cron and of an old release are restored onto the same servers, and a failed run keeps the last set', () =>
   withServers(['prepared', 'prepared', 'prepared'], async (laptop) => {
     const { shell } = laptop;
     await backUpSingleServer(shell);
     await restoreSingleServer(laptop);
     await restoreCluster(shell);
     await failBackup(shell);
+    await restoreOldSet(laptop);
   }));
 
 test.run();

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { supportedFeatureLevel } from '../../../proto/log/feature-level.ts';
+import { minFeatureLevel, supportedFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { CatalogState } from '../../core/catalog/catalog-state.ts';
 import { withRuntime } from '../test/with-runtime.ts';
@@ -64,6 +64,14 @@ test('a node whose catalog is behind catches up before it refuses a feature', as
   const { level, node, state, done } = leaderAmong({ n1: 2, n2: undefined });
   node.catalogClient.catchUp = async () => state.apply(2, { featureLevelRaised: { level: 2 } });
   await level.ensure(2);
+  assert.equal(done, []);
+});
+
+test("a starting node whose catalog is behind catches up before it refuses a peer's pin", async () => {
+  const { level, node, state, done } = leaderAmong({});
+  const featureLevelRaised = { level: minFeatureLevel };
+  node.catalogClient.catchUp = async () => state.apply(2, { featureLevelRaised });
+  assert.ok(await level.raiseToMinimum(new Map([['n2', minFeatureLevel - 1]])));
   assert.equal(done, []);
 });
 

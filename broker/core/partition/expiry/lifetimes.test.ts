@@ -36,7 +36,7 @@ for (const [kind, begin] of Object.entries(beginnings)) {
   });
 }
 
-/** The same ways below feature level 8, where the entry stores a final deadline. */
+/** The beginnings of messages from below feature level 8, whose entries store a final deadline. */
 const oldBeginnings: typeof beginnings = {
   'with a longer time of its own': (leader) => {
     const message = { stream: 1, payload: new Uint8Array(10), expiresAt: leader.now + 6_000 };

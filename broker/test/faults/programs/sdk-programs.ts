@@ -15,7 +15,7 @@ export class SdkPrograms {
   readonly #ids = new Map<number, Set<string>>();
   #sent = 0;
 
-  /** With `previousConnect`, each program also runs with the SDK of the previous release. */
+  /** Each program also runs with the SDK of the previous release, if `previousConnect` is given. */
   constructor(context: ProgramContext, previousConnect?: Connect) {
     this.#context = context;
     if (previousConnect !== undefined) {

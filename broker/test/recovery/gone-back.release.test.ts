@@ -117,7 +117,8 @@ test('a member takes over from a restored node that was elected first, and no so
     await Promise.all([operator.launch('n2'), operator.launch('n3')]);
 
     await restored.ended();
-    assert.match(restored.output, 'this store has gone back: it lacks committed entries that n');
+    // A partition may get another leader first. The node then learns of its loss as a follower.
+    assert.match(restored.output, /this store has (gone back|lost entries that it acknowledged)/);
     await operator.start(['n1']);
     await operator.ready();
     await operator.inSync();

@@ -60,11 +60,11 @@ export class MessageLoader {
   }
 
   read(request: MessageRequest): PollResult<readonly ShownMessage[]> {
-    this.#request = request;
     const { search, total } = request;
     const key = `messages ${request.key} ${search}`;
     const wanted =
       search === '' ? Math.min(loadedMax, Math.ceil(request.wanted / step) * step) : loadedMax;
+    this.#request = { ...request, wanted };
     // A long search does not start again with each new message.
     const isFrozen = search !== '' && total > loadedMax;
     this.frozenAt = isFrozen ? this.#fetchedAt : undefined;
@@ -113,13 +113,18 @@ export class MessageLoader {
   }
 
   async #fetch(request: MessageRequest, call: CallOptions): Promise<ShownMessage[]> {
-    const { key, search, wanted, total, page, isListed, arrange } = request;
+    const { key, search, total, page, isListed, arrange } = request;
+    // The cursor may move down during the fetch, and the result must contain its row.
+    const wanted = () => Math.max(request.wanted, this.#request!.wanted);
     let found: ShownMessage[] = [];
     let looked = 0;
     let cursor: string | undefined;
     this.#partial = undefined;
     do {
-      const limit = Math.min(limits.browsePayloadsMax, isListed ? Infinity : wanted - found.length);
+      const limit = Math.min(
+        limits.browsePayloadsMax,
+        isListed ? Infinity : wanted() - found.length,
+      );
       const response = await page(
         { limit, ...(search && { search }), ...(cursor && { cursor }) },
         call,
@@ -137,7 +142,7 @@ export class MessageLoader {
       }
     } while (
       cursor &&
-      found.length < wanted &&
+      found.length < wanted() &&
       sumOf(found, ({ bytes }) => bytes.length) < bytesMax
     );
     this.#partial = undefined;

@@ -166,6 +166,29 @@ export function parseAttributes(
   return new Map(parsed);
 }
 
+const encryptionSwitches = ['SqsManagedSseEnabled', 'KmsMasterKeyId'] as const;
+
+/**
+ * Refuses attributes that turn on encryption, because a node encrypts no stored message. A queue
+ * may have such a value from an earlier release. Repeating that value changes nothing, and passes.
+ */
+export function refuseEncryption(
+  given: ReadonlyMap<AttributeName, string>,
+  queue: QueueDefinition | undefined,
+): void {
+  for (const name of encryptionSwitches) {
+    const { initial: off = '' } = specOf(name);
+    const value = given.get(name) ?? off;
+    if (value !== off && value !== (queue && attributeOf(queue, name))) {
+      throw new SqsError(
+        'InvalidAttributeValue',
+        `Chasqui does not encrypt stored messages, so ${name} must be ${off || 'empty'} or omitted. ` +
+          "To protect them, encrypt the node's disk or database.",
+      );
+    }
+  }
+}
+
 /**
  * Converts parsed attributes to a change of options. A label is not stored while it has its
  * default.

@@ -311,7 +311,7 @@ test('a key and a hidden message outlast a restart, and the log has the changes 
     const before = sqsClient(endpointOf(first.addresses), key);
     await before.createQueue({
       QueueName: 'jobs',
-      Attributes: { KmsMasterKeyId: 'alias/a', VisibilityTimeout: '3600' },
+      Attributes: { Policy: '{}', VisibilityTimeout: '3600' },
     });
     await before.sendMessage({ ...at, MessageBody: 'x' });
     const [{ ReceiptHandle }] = (await before.receiveMessage(at)).Messages as [
@@ -328,9 +328,9 @@ test('a key and a hidden message outlast a restart, and the log has the changes 
     assert.is((await after.receiveMessage(at)).Messages!.length, 1);
     const { Attributes } = await after.getQueueAttributes({
       ...at,
-      AttributeNames: ['KmsMasterKeyId'],
+      AttributeNames: ['Policy'],
     });
-    assert.equal(Attributes, { KmsMasterKeyId: 'alias/a' });
+    assert.equal(Attributes, { Policy: '{}' });
   }));
 
 test.run();

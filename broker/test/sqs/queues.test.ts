@@ -78,22 +78,72 @@ sqsTest(
       RedrivePolicy: `{"deadLetterTargetArn":"arn:aws:sqs:us-east-2:123456789012:${dead.name}","maxReceiveCount":4}`,
       Policy: '{ "Statement": [] }',
       RedriveAllowPolicy: '{"redrivePermission":"denyAll"}',
-      KmsMasterKeyId: 'alias/jobs',
       KmsDataKeyReusePeriodSeconds: '300',
-      SqsManagedSseEnabled: 'true',
     };
     await node.sqs.setQueueAttributes({ ...at, Attributes: wanted });
     const set = await allOf(node, at);
     assert.equal(set, { ...before, ...wanted, LastModifiedTimestamp: set.LastModifiedTimestamp });
     const { options } = await node.rest('GET', `/queues/${name}`);
     assert.equal([options.deadTo, options.maxAttempts, options.leaseMs], [dead.name, 4, 1000]);
-    assert.is(options.labels['sqs.no-effect.KmsMasterKeyId'], 'alias/jobs');
+    assert.is(options.labels['sqs.no-effect.Policy'], wanted.Policy);
     const emptied = Object.fromEntries(Object.keys(wanted).map((attribute) => [attribute, '']));
     await node.sqs.setQueueAttributes({ ...at, Attributes: emptied });
     assert.equal(
       { ...(await allOf(node, at)), LastModifiedTimestamp: before.LastModifiedTimestamp },
       before,
     );
+  },
+);
+
+const encrypted = [{ SqsManagedSseEnabled: 'True' }, { KmsMasterKeyId: 'alias/jobs' }];
+
+sqsTest('a call that turns on encryption is refused, and changes nothing', async (node) => {
+  const { sqs } = node;
+  const off = { SqsManagedSseEnabled: 'false', KmsMasterKeyId: '' };
+  const { name, at } = await node.queue({ ...off, KmsDataKeyReusePeriodSeconds: '300' });
+  const before = await allOf(node, at);
+
+  for (const encryption of encrypted) {
+    const Attributes = { ...encryption, DelaySeconds: '5' };
+    for (const call of [
+      () => sqs.createQueue({ QueueName: 'encrypted', Attributes }),
+      () => sqs.createQueue({ QueueName: name, Attributes }),
+      () => sqs.setQueueAttributes({ ...at, Attributes }),
+    ]) {
+      const refusal = await call().then(() => 'accepted', String);
+      assert.match(refusal, /^InvalidAttributeValue: Chasqui does not encrypt .* or omitted/);
+    }
+  }
+
+  assert.equal(await allOf(node, at), before);
+  assert.is(await errorOf(sqs.getQueueUrl({ QueueName: 'encrypted' })), 'QueueDoesNotExist');
+});
+
+sqsTest(
+  'a stored encryption attribute can be repeated and removed, but not changed',
+  async (node) => {
+    const { name, at } = await node.queue();
+    const set = (Attributes: object) => errorOf(node.sqs.setQueueAttributes({ ...at, Attributes }));
+    // An earlier release stored the attributes as these labels.
+    const labels = {
+      'sqs.no-effect.SqsManagedSseEnabled': 'true',
+      'sqs.no-effect.KmsMasterKeyId': 'alias/jobs',
+    };
+    await node.rest('PATCH', `/queues/${name}`, { labels });
+
+    for (const Attributes of encrypted) {
+      await node.sqs.createQueue({ QueueName: name, Attributes });
+      assert.is(await set({ ...Attributes, DelaySeconds: '5' }), 'none');
+    }
+    // Terraform would otherwise set the values at each run, and wait in vain to read them back.
+    const { SqsManagedSseEnabled, KmsMasterKeyId } = await allOf(node, at);
+    assert.equal([SqsManagedSseEnabled, KmsMasterKeyId], ['true', 'alias/jobs']);
+
+    assert.is(await set({ KmsMasterKeyId: 'alias/other' }), 'InvalidAttributeValue');
+    assert.is(await set({ SqsManagedSseEnabled: 'false', KmsMasterKeyId: '' }), 'none');
+    for (const Attributes of encrypted) {
+      assert.is(await set(Attributes), 'InvalidAttributeValue');
+    }
   },
 );
 

@@ -28,7 +28,7 @@ export class Served {
 
   constructor(args: readonly string[], address: string, home: string, main = program) {
     this.address = address;
-    const env = { ...process.env, HOME: home };
+    const env = { ...process.env, HOME: home, CHASQUI_NODE_REGISTRATION: 'open' };
     this.#child = spawn(process.execPath, [main, 'serve', '--listen', address, ...args], {
       env,
       stdio: 'pipe',

@@ -17,7 +17,8 @@ export async function serveAt(
   ...more: readonly string[]
 ): Promise<Serving> {
   const serveArgs = [`--data=${data}`, '--listen=http://127.0.0.1:0', '--log-level=error'];
-  const process = spawnChasqui(['serve', ...serveArgs, `--store=${store}`, ...more]);
+  const options = [`--store=${store}`, '--registration=open', ...more];
+  const process = spawnChasqui(['serve', ...serveArgs, ...options]);
   await waitUntil('the node serves', () => process.out() !== '' || process.child.exitCode !== null);
   if (process.child.exitCode !== null) {
     throw new Error(`it ended: ${process.err()}`);

@@ -220,6 +220,7 @@ async function serve(data: string, args: readonly string[]) {
     `--data=${data}`,
     '--config=none',
     '--partitions=2',
+    '--registration=open',
     ...args,
   ]);
   const readAddresses = () =>

@@ -95,6 +95,7 @@ export function withServe<T>(body: (serve: Serve) => Promise<T>): Promise<T> {
         `--data=${data}`,
         `--listen=${address}`,
         `--store=${store}`,
+        '--registration=open',
         ...options,
       ];
       const spawned = program

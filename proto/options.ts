@@ -260,7 +260,7 @@ export const groupOptions = {
     type: 'text',
     max: limits.webhookUrlLengthMax,
     placeholder: 'url',
-    keptIfAbsent: true, // No export could restore its secret.
+    keptIfAbsent: true, // An export omits it.
     heading: 'Webhook',
     summary: 'Push each message to this URL by POST',
     details:

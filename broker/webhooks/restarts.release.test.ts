@@ -75,7 +75,7 @@ test('wrong headers are refused, the correct ones survive a restart, and none ap
       assert.is((await target.received(1))[0]!.headers.authorization, `Bearer ${token}`);
       shown.push(
         await client.subscriptions.list({ why: true }),
-        await client.definitions.export(),
+        await client.definitions.export({ onWarning: (text) => shown.push(text) }),
         node.output,
       );
       assert.not.match(JSON.stringify(shown), token);

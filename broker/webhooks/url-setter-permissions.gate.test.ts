@@ -67,6 +67,10 @@ async function assertPushed({ admin, target }: Scene, count: number): Promise<vo
   );
 }
 
+/** Adds the target's URL to the queue `q` of an export. */
+const withUrl = (exported: string, { url }: Target) =>
+  exported.replace('- name: q\n', `$&    webhook: ${url}\n`);
+
 test('a webhook stops when the user who set it loses a permission, and setting the URL again takes it over', () =>
   withScene(async (scene) => {
     const { run, admin, target, hook } = scene;
@@ -99,9 +103,9 @@ test('a webhook stops with the token that set it', () =>
     await assertStopped(scene, /ana set its URL with a token that was deleted or has expired/);
   }));
 
-test("a hand-over lists a leaver's webhook and leaves it stopped, until the successor applies the definitions", () =>
+test("a hand-over lists a leaver's webhook and leaves it stopped, until the successor applies its URL", () =>
   withScene(async (scene) => {
-    const { run, admin, hook } = scene;
+    const { run, admin, target, hook } = scene;
     await run(`queue update q ${hook}`);
     await run('schedule create poll --queue q --cron @yearly 1');
     assert.match(
@@ -113,7 +117,12 @@ test("a hand-over lists a leaver's webhook and leaves it stopped, until the succ
       /queue q .* is stopped.*\nSchedule poll \(to q\) goes on/,
     );
     await assertStopped(scene, /ana set its URL/);
-    const { out: stdin } = await run('defs export --context bob');
+    const { out } = await run('defs export --context bob');
+    assert.is(
+      (await run('defs apply - --context bob', { stdin: out })).err,
+      'Nothing to change.\n',
+    );
+    const stdin = withUrl(out, target);
     assert.match(
       (await run('defs apply - --context bob', { ...terminal, stdin })).out,
       'set again, to take it over',
@@ -122,15 +131,20 @@ test("a hand-over lists a leaver's webhook and leaves it stopped, until the succ
     assert.is((await run('defs apply - --context bob', { stdin })).err, 'Nothing to change.\n');
   }));
 
-test('definitions that change the owner keep the webhook working', () =>
+test('definitions that change the owner keep the webhook working only if they have its URL', () =>
   withScene(async (scene) => {
-    const { run, admin, hook } = scene;
+    const { run, admin, target, hook } = scene;
     await run(`queue update q ${hook}`);
-    const file = (await run('defs export')).out.replace('owner: ana', 'owner: bob');
-    assert.match(await admin('defs apply -', file), '1 updated');
+    const { out } = await run('defs export');
+    const file = withUrl(out, target).replace('owner: ana', 'owner: bob');
+    assert.match(await admin('defs apply -', file), /^~ queue q\n[\s\S]*1 updated/);
     assert.match(await admin('defs apply -', file), 'Nothing to change');
     await admin('queue send q 1');
     await assertPushed(scene, 1);
+
+    await run(`queue update q ${hook} --context bob`);
+    assert.match(await admin('defs apply -', out), /Its webhook to http:\S+ is stopped. If you/);
+    await assertStopped(scene, /bob set its URL/);
   }));
 
 test('only a caller who may set the URL sees its path', () =>
@@ -139,15 +153,7 @@ test('only a caller who may set the URL sees its path', () =>
     await run('topic create t');
     await run(`sub create s t/# ${hook}`);
     const short = target.url.replace('/hook', '/…');
-    const reads = [
-      'queue info q',
-      'queue ls',
-      'queue ls --why',
-      'sub info s',
-      'sub ls',
-      'stats q',
-      'defs export',
-    ];
+    const reads = ['queue info q', 'queue ls', 'queue ls --why', 'sub info s', 'sub ls', 'stats q'];
     for (const permission of ['--watch', '--consume', '--admin']) {
       const [{ token }] = (await run(`token create t ${permission} --json`)).rows;
       const changes =

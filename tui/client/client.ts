@@ -141,7 +141,7 @@ export type {
 export type { Issue } from './chasqui-error.ts';
 export type { ConnectOptions } from './connect.ts';
 export type { DefinitionSet } from './definitions/definition-schema.ts';
-export type { PlanOptions } from './definitions/definitions.ts';
+export type { ExportOptions, PlanOptions } from './definitions/definitions.ts';
 export type { Change } from './definitions/plan-changes.ts';
 export type { Outage } from './nodes/outage-reporter.ts';
 export type { ReceiveOptions } from './receive/fetcher.ts';

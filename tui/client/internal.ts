@@ -27,6 +27,7 @@ export {
   itemsOf,
   keyOf,
   kinds,
+  mayContainSecret,
 } from './definitions/definition-schema.ts';
 export { isLoopback, isWildcard, parseNodeAddress } from './nodes/node-address.ts';
 export type { LearnedNodes } from './nodes/node-list.ts';

@@ -24,6 +24,7 @@ import {
   isInEffect,
   keyOf,
   kinds,
+  mayContainSecret,
   messageFields,
   nameOf,
   storedFilter,
@@ -109,7 +110,8 @@ function readFields(
     if (field === undefined) {
       report(name, unknownName(name, `field of a ${noun}`, [...fields.keys()]));
     } else if (value === undefined) {
-      report(name, `${name} must be ${rule}${isShown(field) ? `, not ${quote(written)}` : ''}.`);
+      const actual = isShown(name, field) ? `, not ${quote(written)}` : '';
+      report(name, `${name} must be ${rule}${actual}.`);
     } else {
       item[name] = value;
     }
@@ -285,8 +287,8 @@ function readNumber(field: NumberField, given: unknown): { value: unknown; rule:
 }
 
 /** Whether an error may repeat the field's value. Payloads and headers can contain secrets too. */
-const isShown = ({ secret, type }: DefinitionField) =>
-  !secret && type !== 'json' && type !== 'headers';
+const isShown = (name: string, field: DefinitionField) =>
+  !mayContainSecret(name, field) && field.type !== 'json' && field.type !== 'headers';
 
 function quote(value: unknown): string {
   if (value === null) {

@@ -221,6 +221,10 @@ export function unsetValue(field: DefinitionField): unknown {
   return field.type === 'text' ? '' : (field.unset ?? 0);
 }
 
+/** Whether a field's value can contain a secret. The path and query of a webhook's URL often do. */
+export const mayContainSecret = (name: string, field: DefinitionField | undefined): boolean =>
+  name === 'webhook' || field?.secret === true;
+
 /** Whether a field has an effect: `overflow` has none without a limit. */
 export const isInEffect = ({ needs }: DefinitionField, item: DefinitionItem): boolean =>
   needs?.some((other) => item[other]) ?? true;

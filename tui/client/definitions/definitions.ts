@@ -41,6 +41,11 @@ export interface PlanOptions extends CallOptions {
   readonly onWarning?: ((text: string) => void) | undefined;
 }
 
+export interface ExportOptions extends CallOptions {
+  /** Called with a warning that names the omitted webhooks, if any. Default: `console.warn`. */
+  readonly onWarning?: ((text: string) => void) | undefined;
+}
+
 const planOptions = { prune: true, onWarning: true } as const;
 const carryOutUsage: MethodUsage<CallOptions> = {
   call: 'carryOut(plan, …)',
@@ -64,21 +69,28 @@ export class Definitions {
   }
 
   /**
-   * Returns all definitions that you may see, without defaults and secrets. Only admins get users
-   * and grants.
+   * Returns all definitions that you may see, without defaults, secrets and webhooks. Only admins
+   * get users and grants.
    */
-  async export(options: CallOptions = {}): Promise<DefinitionSet> {
-    const { existing, isAdmin, isClosed } = await this.#read(options);
+  async export(options: ExportOptions = {}): Promise<DefinitionSet> {
+    const { onWarning = console.warn, ...call } = options;
+    const { existing, isAdmin, isClosed } = await this.#read(call);
     const all = [...existing.values()];
     const needed = new Set(all.flatMap(({ item }) => referencedKeys(item)));
     const exported = all.filter(
       ({ kind, item, isAutomatic }) => !isAutomatic || needed.has(keyOf(kind, item)),
     );
+    const withWebhook = exported.filter(({ item }) => item.webhook);
+    if (withWebhook.length > 0) {
+      printRejection('onWarning', onWarning(omittedWebhooksText(withWebhook)));
+    }
+
+    // Without its URL, a webhook's other options have no effect, so they are omitted too.
     const sections = readableKinds(isAdmin).map((kind) => [
       `${kind}s`,
       exported
         .filter((one) => one.kind === kind)
-        .map(({ item }) => withoutDefaults(kind, item, isClosed)),
+        .map(({ item }) => withoutDefaults(kind, { ...item, webhook: undefined }, isClosed)),
     ]);
     return Object.fromEntries(sections);
   }
@@ -196,7 +208,8 @@ export class Definitions {
 
   async #make(change: Change, me: string, options: CallOptions): Promise<Change> {
     if (change.action === 'create' || change.action === 'update') {
-      await this.#write(change, me, options);
+      const reason = await this.#write(change, me, options);
+      return reason === undefined ? change : { ...change, reason };
     }
     if (change.action !== 'delete') {
       return change;
@@ -208,11 +221,12 @@ export class Definitions {
     return typeof reason === 'string' ? { ...change, action: 'keep', reason } : change;
   }
 
+  /** Creates or updates a resource. Returns a sentence if a new owner leaves its webhook stopped. */
   async #write(
     { action, kind, name, fields }: Change,
     me: string,
     options: CallOptions,
-  ): Promise<void> {
+  ): Promise<string | undefined> {
     const calls = definitionCrudCalls(this.#api, options)[kind];
     const { owner, ...values } = Object.fromEntries(
       fields.map(({ field, to }) => [field, to instanceof Secret ? to.reveal() : to]),
@@ -240,7 +254,14 @@ export class Definitions {
       return;
     }
     const handover = { to: String(owner), pattern: name, kind: kind as 'queue' };
-    await retryIfResponseLost(() => this.#api.users.handOver(String(from), handover, options));
+    const { affected } = await retryIfResponseLost(() =>
+      this.#api.users.handOver(String(from), handover, options),
+    );
+    const webhook = affected?.find((one) => one.stopped && one.kind !== 'schedule');
+    return (
+      webhook &&
+      `Its webhook to ${webhook.target} is stopped. If you trust the URL, add webhook to the definition, and apply again.`
+    );
   }
 
   async #read(options: CallOptions): Promise<BrokerState> {
@@ -280,6 +301,11 @@ function batchesOf(plan: readonly Change[]): Change[][] {
     }
   }
   return batches;
+}
+
+function omittedWebhooksText(groups: readonly ExistingDefinition[]): string {
+  const names = groups.map(({ kind, item }) => `${kind} ${item.name}`).join(', ');
+  return `The export omits the webhooks of: ${names}. Applying it keeps them on this broker, but does not create them on another.`;
 }
 
 const isTiming = (field: string) => ['cron', 'timezone', 'everyMs'].includes(field);

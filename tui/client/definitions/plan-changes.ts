@@ -21,7 +21,7 @@ import {
   unsetValue,
   withoutDefaults,
 } from './definition-schema.ts';
-import { isSecretSent, Secret } from './redacted-secret.ts';
+import { isSecretSent, redactUrl, Secret } from './redacted-secret.ts';
 import { fieldsToTakeOver } from './takeover-fields.ts';
 
 export interface FieldChange {
@@ -39,7 +39,7 @@ export interface Change {
   /** The name, or `user/pattern` for a grant. */
   readonly name: string;
   readonly fields: readonly FieldChange[];
-  /** The reason for a conflict, or for a `keep` while pruning. */
+  /** The reason for a conflict or for a `keep` while pruning, or why a webhook is now stopped. */
   readonly reason?: string;
   /** A sentence about the messages that an update deletes. Absent if it deletes none. */
   readonly warning?: string;
@@ -153,7 +153,18 @@ function compare(
       ? { action: 'update', ...named, fields: differences }
       : { action: 'create', ...named, fields: creationFields(kind, item, state) };
   const reason = conflictOf(change, item, state, find);
-  return reason === undefined ? change : { ...change, action: 'conflict', reason };
+  const shown = { ...change, fields: change.fields.map(withRedactedUrl) };
+  return reason === undefined ? shown : { ...shown, action: 'conflict', reason };
+}
+
+/** Hides both URLs in the change of a webhook. A URL that is only set again stays one value. */
+function withRedactedUrl(change: FieldChange): FieldChange {
+  if (change.field !== 'webhook') {
+    return change;
+  }
+  const to = redactUrl(change.to);
+  const from = change.from === change.to ? to : redactUrl(change.from);
+  return { ...change, ...(from !== undefined && { from }), to };
 }
 
 function creationFields(

@@ -1,10 +1,12 @@
 import type { DefinitionItem } from './definition-schema.ts';
 
-/** The value of a secret option. It shows as `(secret)` wherever a change is printed or logged. */
+/** The value of a secret option. Only `shown` appears where a change is printed or logged. */
 export class Secret {
+  readonly shown: string;
   readonly #value: unknown;
 
-  constructor(value: unknown) {
+  constructor(value: unknown, shown = '(secret)') {
+    this.shown = shown;
     this.#value = value;
   }
 
@@ -13,8 +15,17 @@ export class Secret {
   }
 
   toJSON(): string {
-    return '(secret)';
+    return this.shown;
   }
+}
+
+/** Hides a webhook's URL, except for the host, which every user sees. An empty URL stays. */
+export function redactUrl(url: unknown): unknown {
+  if (!url) {
+    return url;
+  }
+  const parsed = /^https?:\/\//i.test(String(url)) ? URL.parse(String(url)) : null;
+  return new Secret(url, parsed ? `${parsed.origin}/…` : undefined);
 }
 
 /**

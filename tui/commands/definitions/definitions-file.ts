@@ -14,7 +14,7 @@ import {
 import { escapeForTerminal } from '../../../proto/shared/text/json/escape-for-terminal.ts';
 import { fileTextOf, lineMatching } from '../../../proto/shared/text/text-file.ts';
 import type { DefinitionSet, Issue } from '../../client/client.ts';
-import { checkDefinitions, fieldsOf, isMapping } from '../../client/internal.ts';
+import { checkDefinitions, fieldsOf, isMapping, mayContainSecret } from '../../client/internal.ts';
 import { sizeText } from '../../text/number-text.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
@@ -73,7 +73,7 @@ async function convertMosquitto(
   files: MosquittoFiles,
   { client, call }: CommandContext,
 ): Promise<DefinitionsConverter> {
-  const broker = await (await client()).definitions.export(call);
+  const broker = await (await client()).definitions.export({ ...call, onWarning() {} });
   if (files.settings !== undefined && broker.users === undefined) {
     throw new CommandError(
       'forbidden',
@@ -123,8 +123,8 @@ function definitionsOf(
 }
 
 /**
- * Copies parsed definitions, and replaces `${NAME}` in their secret fields. Adds the mistakes to
- * `issues`.
+ * Copies parsed definitions, and replaces `${NAME}` in the fields that can contain a secret. Adds
+ * the mistakes to `issues`.
  */
 function withVariables(
   value: unknown,
@@ -135,7 +135,7 @@ function withVariables(
   // Only paths such as /queues/0/field/header, and their beginnings, can lead to a secret.
   const [matched, field] =
     /^(?:\/(?:queue|subscription)s(?:\/\d+(?:\/(\w+)(?:\/[^/]*)?)?)?)?$/.exec(path) ?? [];
-  if (matched === undefined || (field && !fieldsOf.queue[field]?.secret)) {
+  if (matched === undefined || (field && !mayContainSecret(field, fieldsOf.queue[field]))) {
     return value;
   }
   const inner = (one: unknown, step: string | number) =>
@@ -235,6 +235,9 @@ function syntaxCause({ code, message }: YAMLError, line: string): string {
   }
   if (/^\s*\/[/*]/.test(line)) {
     return 'A comment begins with #.';
+  }
+  if (message.includes('flow-map-start') && line.includes('${')) {
+    return 'Inside { } or [ ], a value with a variable needs quotes.';
   }
   if (code === 'MULTILINE_IMPLICIT_KEY') {
     return 'A colon and a space are missing, or the indentation is wrong.';

@@ -59,7 +59,9 @@ export function changeRowText(row: ChangeRow): string {
       if (from === to) {
         return `    ${field}: ${valueText(field, to)} (set again, to take it over)`;
       }
-      return `    ${field}: ${from === undefined ? '' : `${valueText(field, from)} → `}${valueText(field, to)}`;
+      const [before, after] = [from, to].map((value) => valueText(field, value));
+      const hidden = field === 'webhook' && before === after ? ' (the hidden part differs)' : '';
+      return `    ${field}: ${from === undefined ? '' : `${before} → `}${after}${hidden}`;
     }),
     ...('warning' in row ? [`    warning: ${row.warning}`] : []),
     ...('nextTimes' in row ? [`    next runs: ${row.nextTimes?.join(', ')}`] : []),

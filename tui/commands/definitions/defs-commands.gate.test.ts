@@ -161,6 +161,70 @@ test("a webhook's secret is never exported or shown, survives an apply, and ends
     target.closeAllConnections();
   }));
 
+const hooks = `queues:
+  - name: q
+    webhook: \${HOOK}
+    webhookSecret: whsec_${btoa('s'.repeat(24))}
+    webhookHeaders: { Tenant: '7' }
+    webhookConcurrency: 2
+topics: [{ name: t }]
+subscriptions:
+  - name: s
+    filter: t
+    webhook: \${HOOK}/s
+    webhookSecret: whsec_${btoa('s'.repeat(24))}
+`;
+// No message is sent, so this URL is never called.
+const hook = 'http://127.0.0.1:1/pr1vate?key=pr1vate';
+
+test('an export omits webhooks and names them, and applying it keeps them with all their options', () =>
+  asAdmin(async ({ run }) => {
+    assert.is((await run('defs export')).err, '');
+    await run('defs apply -', { stdin: hooks, env: { HOOK: hook } });
+    for (const command of ['defs export', 'defs export --json']) {
+      const { out, err } = await run(command);
+      assert.not.match(out, /webhook|127/);
+      assert.match(err, 'The export omits the webhooks of: queue q, subscription s. Applying');
+      assert.not.match(err, 'pr1vate');
+      assert.is((await run('defs apply - --prune', { stdin: out })).err, 'Nothing to change.\n');
+    }
+
+    await run('defs apply -', { stdin: 'queues: [{ name: q, maxAttempts: 2 }]' });
+    const [{ options, webhookHeaderNames }] = (await run('queue info q')).rows;
+    assert.equal(
+      [options.maxAttempts, options.webhook, options.webhookConcurrency, webhookHeaderNames],
+      [2, hook, 2, ['Tenant']],
+    );
+    assert.is((await run('sub info s')).rows[0].options.webhook, `${hook}/s`);
+  }));
+
+test("no plan or error shows more than the host of a webhook's URL", () =>
+  asAdmin(async ({ run }) => {
+    const printed = async (HOOK: string, stdin = hooks) => {
+      const given = { stdin, env: { HOOK } };
+      const runs = [
+        await run('defs diff - --json', given),
+        await run('defs apply - --dry-run', { ...given, ...terminal }),
+        await run('defs apply -', { ...given, ...terminal }),
+      ];
+      const text = runs.map(({ out, err }) => out + err).join('');
+      assert.not.match(text, 'pr1vate');
+      return text;
+    };
+    const shown = '"http://127.0.0.1:1/…"';
+
+    assert.match(await printed(''), 'stdin:3: webhook needs the variable HOOK');
+    assert.match(await printed(hook, `queues: [{ webhook: \${HOOK} }]`), 'variable needs quotes');
+    assert.match(await printed(hook.repeat(200)), /stdin:3: webhook must be at most \d+ char/);
+    assert.match(await printed('pr1vate'), 'is not a URL');
+    assert.match(await printed('http://pr1vate:pr1vate@127.0.0.1:1'), 'user name or password');
+    assert.match(await printed(hook), `webhook: ${shown}\n`);
+    assert.match(await printed(hook), 'Nothing to change');
+    assert.match(await printed(`${hook}2`), `${shown} → ${shown} (the hidden part differs)`);
+    assert.match(await printed(hook, hooks.replace(/.*Headers.*/, '')), '! queue q: A new URL');
+    assert.match(await printed('', "queues: [{ name: q, webhook: '' }]"), `${shown} → ""`);
+  }));
+
 test('a RabbitMQ file is applied as far as it has an equivalent, and the rest is listed', () =>
   asAdmin(async ({ run }) => {
     const command = 'defs apply tui/commands/definitions/test/rabbitmq.json';

@@ -16,14 +16,14 @@ const exportDefinitions = defineCommand({
   name: 'defs export',
   summary: 'Write all definitions as YAML',
   details:
-    'With --json it writes JSON. Defaults, passwords and secrets are left out. Only admins get users and grants.',
+    'With --json it writes JSON. Defaults, passwords, secrets and webhooks are left out, and stderr names those webhooks. Only admins get users and grants.',
   arguments: {},
   options: {},
   examples: ['chasqui defs export > broker.yaml', 'chasqui defs export --json > broker.json'],
   client: true,
   view: () => plain((yaml: string | DefinitionSet) => yaml as string),
   async run({ context: { client, call, common, note } }) {
-    const definitions = await (await client()).definitions.export(call);
+    const definitions = await (await client()).definitions.export({ ...call, onWarning: note });
     if (definitions.users === undefined) {
       note('Only an admin gets users, grants and all private definitions.');
     }

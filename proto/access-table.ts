@@ -10,10 +10,11 @@ export interface AccessRule {
   /** The action, as `docs/access.md` names it. */
   readonly title: string;
   /**
-   * The users who may perform the action without a grant. On a private resource, `everyone` is
-   * owner and admins.
+   * The users who may perform the action without a grant. `ifShared` is everyone on a shared queue
+   * or subscription and on a public topic, and otherwise owner and admins. On a private resource,
+   * `everyone` is owner and admins.
    */
-  readonly who: 'everyone' | 'owner' | 'admin';
+  readonly who: 'everyone' | 'ifShared' | 'owner' | 'admin';
   /**
    * The permission that a grant or token must carry to permit the action. If absent, no grant or
    * token permits it.
@@ -32,14 +33,14 @@ export const accessTable = {
     right: 'any',
   },
   send: { title: 'send messages', who: 'everyone', right: 'publish' },
-  receive: { title: 'receive messages', who: 'everyone', right: 'consume' },
-  settle: { title: 'settle messages', who: 'everyone', right: 'consume' },
+  receive: { title: 'receive messages', who: 'ifShared', right: 'consume' },
+  settle: { title: 'settle messages', who: 'ifShared', right: 'consume' },
   browse: {
     title: 'browse stored messages; subscribe to a topic',
-    who: 'everyone',
+    who: 'ifShared',
     right: 'consume',
   },
-  watch: { title: 'watch the feed of new messages', who: 'everyone', right: 'watch' },
+  watch: { title: 'watch the feed of new messages', who: 'ifShared', right: 'watch' },
   create: { title: 'create a queue, topic or subscription', who: 'everyone', right: 'admin' },
   alter: { title: 'change options', who: 'owner', right: 'admin' },
   pause: { title: 'pause and resume', who: 'owner', right: 'admin' },
@@ -64,7 +65,7 @@ export const accessTable = {
     title: "delete a topic together with other users' subscriptions to it",
     who: 'owner',
   },
-  changePrivate: { title: 'make a queue, topic or subscription private or public', who: 'owner' },
+  changePrivate: { title: 'change the options private and shared', who: 'owner' },
   share: { title: 'see, give and remove the grants for its exact name', who: 'owner' },
   manageTokens: { title: 'create, list and revoke your own tokens', who: 'everyone' },
   changePassword: { title: 'change your own password', who: 'everyone' },

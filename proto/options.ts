@@ -169,6 +169,15 @@ export const groupOptions = {
       'Subscriptions always use drop-oldest. Ready messages are dropped before scheduled ones, and leased messages are never dropped. The newest message is dropped only to keep one with a higher priority',
   },
   private: privateOption,
+  shared: {
+    type: 'boolean',
+    default: false,
+    everyday: true,
+    keptIfAbsent: true, // An older file must not stop the consumers of an older queue.
+    summary: 'Every user may receive and browse its messages',
+    details:
+      'Otherwise only you, admins and people you allow. Turning on one of shared and private turns the other off',
+  },
   description,
   labels: {
     type: 'headers',

@@ -12,6 +12,8 @@ import {
   type AccessGrant,
   type Actor,
   forbiddenError,
+  hasPermission,
+  isShared,
   may,
   type Permission,
   patternMatchesName,
@@ -219,17 +221,16 @@ function appliesTo(pattern: string, name: string): boolean {
     : patternMatchesName(pattern, name);
 }
 
-/**
- * Warns of a grant that changes nothing, because every user may use its public queue or topic
- * anyway.
- */
-function warningOf(state: CatalogState, { pattern, owner }: AccessGrant): string | undefined {
+/** Warns of a grant that changes nothing, because every user has its permissions anyway. */
+function warningOf(state: CatalogState, grant: AccessGrant): string | undefined {
+  const { pattern, owner } = grant;
   const name = nameOfPattern(pattern);
   const records = state
     .namedBy(pattern)
     .filter((record) => record.owner === (owner ?? record.owner));
   const [record] = records;
-  if (records.some(({ options }) => options.private)) {
+  const isForReading = hasPermission(grant, 'watch');
+  if (records.some(({ options }) => options.private || (isForReading && !isShared(options)))) {
     return undefined;
   }
   const create = `chasqui topic create ${name} --private yes`;
@@ -242,18 +243,15 @@ function warningOf(state: CatalogState, { pattern, owner }: AccessGrant): string
     }
     return 'A grant keeps nobody out of a public topic. To make new topics private, run: chasqui cluster settings --closed yes';
   }
-  const update = `chasqui ${record.kind === 'queue' ? 'queue' : 'sub'} update ${name} --private yes`;
-  const cure =
-    record.kind !== 'topic'
-      ? update
-      : record.automatic
-        ? create
-        : `chasqui topic rm ${name} && ${create}`;
-  const loss =
-    record.kind === 'topic' && !record.automatic
-      ? ' It cannot become private with its messages.'
-      : '';
-  return `The ${record.kind} ${name} is public, and a grant keeps nobody out.${loss} Run: ${cure}`;
+  if (record.kind !== 'topic') {
+    const update = `chasqui ${record.kind === 'queue' ? 'queue' : 'sub'} update ${name}`;
+    return isForReading
+      ? `The ${record.kind} ${name} is shared, and a grant keeps nobody out. Run: ${update} --shared no`
+      : `Every user may send to ${name}, and a grant keeps nobody out. Run: ${update} --private yes`;
+  }
+  const cure = record.automatic ? create : `chasqui topic rm ${name} && ${create}`;
+  const loss = record.automatic ? '' : ' It cannot become private with its messages.';
+  return `The topic ${name} is public, and a grant keeps nobody out.${loss} Run: ${cure}`;
 }
 
 function viewOf({

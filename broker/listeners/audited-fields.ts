@@ -61,6 +61,7 @@ export const fieldForms: Readonly<Record<string, keyof typeof forms>> = {
   maxBytes: 'value',
   overflow: 'value',
   private: 'value',
+  shared: 'value',
   sendersCancel: 'value',
   description: 'value',
   labels: 'omitted',

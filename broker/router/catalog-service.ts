@@ -1,13 +1,14 @@
 import type { ErrorCode } from '../../proto/error-catalogue.ts';
 import { limits } from '../../proto/limits.ts';
+import { restrictedGroupsLevel } from '../../proto/log/feature-level.ts';
 import type { IEntry } from '../../proto/log/protobuf-types.ts';
 import { sumOf } from '../../proto/shared/sum.ts';
 import { reservedTopic } from '../../proto/shared/text/topics/mqtt-names.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { type AccessAction, type Actor, may } from '../core/catalog/access/authorize.ts';
 import { requireMayUseName } from '../core/catalog/access/creation-rules.ts';
+import { authorized } from '../core/catalog/access/require-access.ts';
 import {
-  authorized,
   isVisibleTo,
   requireMayCreate,
   withTopicPrivacy,
@@ -23,7 +24,7 @@ import { memoryGrowthOf } from '../core/memory/catalog-heap-estimate.ts';
 import type { OverQuota, ReplyValue } from '../core/partition/input-and-effect-types.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
 import { AddressGuard } from '../webhook-security/address-guard.ts';
-import { definitionSeenBy } from './groups/webhook-options.ts';
+import { definitionSeenBy } from './groups/definition-seen-by.ts';
 import { checkName } from './input-checks.ts';
 import type { ListNames } from './lists/list-types.ts';
 import { expectReply, type PartitionPort, PartitionPorts } from './partition-ports.ts';
@@ -34,6 +35,7 @@ interface Records {
   readonly subscription: SubscriptionRecord;
   readonly topic: TopicRecord;
 }
+type AccessChoice = Readonly<Partial<Record<'private' | 'shared', boolean | undefined>>>;
 type Named = Readonly<Record<'kind' | 'name', string>>;
 export type ResourceKind = keyof Records;
 export type RecordOf<K extends ResourceKind> = Records[K];
@@ -302,10 +304,22 @@ export class CatalogService {
    * Returns the options of a new resource. On a closed broker it is private, unless its creator
    * says otherwise.
    */
-  withDefaultPrivacy<O extends { readonly private?: boolean | undefined }>(given: O): O {
-    return this.state.settings.closed && given?.private === undefined
+  withDefaultPrivacy<O extends AccessChoice>(given: O): O {
+    return this.state.settings.closed && given?.private === undefined && !given?.shared
       ? { ...given, private: true }
       : given;
+  }
+
+  /**
+   * Returns the options of a new queue or subscription. It is shared by default only while the
+   * cluster has a node that would not enforce anything else.
+   */
+  async withDefaultAccess<O extends AccessChoice>(given: O): Promise<O> {
+    const options = this.withDefaultPrivacy(given);
+    const isChosen = options?.private || options?.shared !== undefined;
+    return isChosen || (await this.runtime.featureLevel.reaches(restrictedGroupsLevel))
+      ? options
+      : { ...options, shared: true };
   }
 
   /** Reports who deleted, purged or postponed something, as an event of the cluster. */

@@ -161,7 +161,7 @@ export class NodeRouter implements Router {
   ): Promise<QueueView> {
     const catalog = this.#catalog;
     await catalog.mustBeCreatable(actor, 'queue', name);
-    const options = toGroupOptions('queue', catalog.withDefaultPrivacy(patch));
+    const options = toGroupOptions('queue', await catalog.withDefaultAccess(patch));
     const defined = { name, owner: actor.user, createdAt: this.#runtime.now, options };
     const groupDefined = withCheckedTargets(catalog, actor, defined, patch, { isSqs });
     const record = await catalog.create('queue', name, { groupDefined });

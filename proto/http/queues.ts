@@ -119,6 +119,9 @@ export const groupFields = {
   consumers: Counter,
   paused: Type.Boolean({ description: 'Delivery is paused. Existing leases can still be settled' }),
   pending: Type.Boolean(),
+  foreign: optionalBoolean({
+    description: 'true: another user owns it, and has neither shared it nor given you a grant',
+  }),
   webhookSetBy: optionalString({ description: 'The user who set the URL of the webhook' }),
   tokenOutdated: optionalBoolean({
     description: 'true: the webhook stops with your older token. Set its URL again',

@@ -216,6 +216,9 @@ export const Rights = Type.Object(
     owner: optionalString({
       description: 'The owner of the queue, subscription or topic, if you may see it',
     }),
+    whyNotConsume: optionalString({
+      description: 'The reason why you may not consume it, and how to get the permission',
+    }),
     token: optionalString({
       description: 'The name of the service token that limits your permissions',
     }),

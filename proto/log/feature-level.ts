@@ -8,7 +8,7 @@ import type { IEntry } from './protobuf-types.ts';
  * node would stop at a new kind, or drop a new field. Raise this number when a release adds a kind
  * or a field, and add the level to `docs/internals/format.md#stored-formats`.
  */
-export const supportedFeatureLevel = 11;
+export const supportedFeatureLevel = 12;
 
 /**
  * The lowest feature level at which this release serves. A starting node raises older data to it,
@@ -18,6 +18,12 @@ export const minFeatureLevel = 11;
 
 /** The feature level at which every catalog begins. */
 export const firstFeatureLevel = 1;
+
+/**
+ * The feature level from which a queue or subscription can be neither private nor shared, which is
+ * then the default.
+ */
+export const restrictedGroupsLevel = 12;
 
 interface LevelRule {
   readonly level: number;
@@ -40,6 +46,7 @@ export function rulesOfOptions(
 const levelRules: readonly LevelRule[] = [
   ...rulesOfOptions(groupOptions, 'groupDefined'),
   ...rulesOfOptions(topicOptions, 'topicDefined'),
+  { level: restrictedGroupsLevel, applies: (entry) => entry.groupDefined?.options?.restricted },
 ];
 
 /**

@@ -36,6 +36,7 @@ export { type PayloadJson, payloadBytes } from './receive/payload-bytes.ts';
 export { releaseAll, SettleRate } from './receive/prefetcher.ts';
 export { ReceivedMessage } from './receive/received-message.ts';
 export { Settler } from './receive/settler.ts';
+export { refuseForeign } from './resources/create-if-not-exists.ts';
 export type { Groups } from './resources/groups.ts';
 export { messageEndText } from './resources/job-result-encoding.ts';
 export { matchPages } from './resources/message-search-actions.ts';

@@ -8,7 +8,7 @@ import {
   topicSorts,
 } from '../../proto/shared/text/search/list-sort-and-filter.ts';
 import type { CallOptions, Chasqui, UpdatePreview } from '../client/client.ts';
-import { retryIfResponseLost } from '../client/internal.ts';
+import { refuseForeign, retryIfResponseLost } from '../client/internal.ts';
 import { hasErrorCode } from '../operations/has-error-code.ts';
 import { omitUndefined } from '../operations/omit-undefined.ts';
 import { paginate } from '../operations/paginate.ts';
@@ -154,7 +154,7 @@ export const create = ({ word, Word, create: { table, examples } }: ResourceKind
         if (!options.ifNotExists || !hasErrorCode(error, `${word}_exists`)) {
           throw error;
         }
-        return { ...(await calls.info(name, call)), created: false };
+        return { ...refuseForeign(word, await calls.info(name, call)), created: false };
       }
     },
   });

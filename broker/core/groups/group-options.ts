@@ -12,6 +12,7 @@ const {
   overflow: _overflow,
   webhookHeaders: _headers,
   labels: _labels,
+  shared: _shared,
   ...others
 } = groupOptions;
 const {
@@ -48,6 +49,11 @@ export interface GroupOptions extends OptionValues<typeof storedByName> {
   readonly dropOldest: boolean;
   /** Delivery is paused. Existing leases can still be settled. */
   readonly paused: boolean;
+  /**
+   * The group is neither private nor shared: every user sees it and may send to it, but consuming
+   * needs a grant. The log stores this instead of `shared`, so that older groups stay shared.
+   */
+  readonly restricted?: boolean;
   /** The labels as a JSON object. The core only stores them. */
   readonly labels?: string;
   readonly webhook?: Webhook;
@@ -76,6 +82,7 @@ export function decodeGroupOptions(options: IGroupOptions | null | undefined): G
     ...(options?.labels && { labels: options.labels }),
     ...(options?.deadTo && { deadRoute: { ...options.deadRoute } }),
     ...(options?.hasDefaultAttempts && { hasDefaultAttempts: true }),
+    ...(options?.restricted && { restricted: true }),
   };
 }
 

@@ -55,6 +55,7 @@ const queue = {
     maxBytes: 0,
     overflow: 'reject' as const,
     private: false,
+    shared: false,
   },
   rates: { inPerSecond: 0, outPerSecond: 0 },
 };

@@ -36,6 +36,7 @@ const queue: QueueView = {
     maxBytes: 0,
     overflow: 'drop-oldest' as const,
     private: false,
+    shared: false,
   },
   rates: { inPerSecond: 1.5, outPerSecond: 0 },
 };

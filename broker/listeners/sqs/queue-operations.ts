@@ -6,6 +6,7 @@ import {
   mergeLabels,
   noEffectPrefix,
 } from '../../../proto/options.ts';
+import { foreignNameText } from '../../../proto/shared/text/access-denied-text.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { GroupKind } from '../../core/catalog/catalog-record.ts';
 import type { QueueDefinition } from '../../router/groups/group-definition-lookup.ts';
@@ -72,6 +73,23 @@ const createQueue: SqsOperation = async (call) => {
       }
     }
   }
+  mustMatchExisting(queue, given, region);
+  const policy = given.get('RedrivePolicy');
+  if (policy && (await mustSetPolicy(call, queue))) {
+    await update(call, queue, toPatch([['RedrivePolicy', policy]], {}));
+  }
+  return { QueueUrl: urlOf(call, name) };
+};
+
+/** Throws unless CreateQueue may return an existing queue in place of a new one. */
+function mustMatchExisting(
+  queue: QueueDefinition,
+  given: ReturnType<typeof parseAttributes>,
+  region: string,
+): void {
+  if (queue.foreign) {
+    throw new SqsError('QueueNameExists', foreignNameText(queue.name, queue.owner));
+  }
   const [other] =
     [...given].find(([attribute, value]) => attributeOf(queue, attribute, region) !== value) ?? [];
   if (other) {
@@ -80,12 +98,7 @@ const createQueue: SqsOperation = async (call) => {
       `A queue of this name exists, with another value for ${other}.`,
     );
   }
-  const policy = given.get('RedrivePolicy');
-  if (policy && (await mustSetPolicy(call, queue))) {
-    await update(call, queue, toPatch([['RedrivePolicy', policy]], {}));
-  }
-  return { QueueUrl: urlOf(call, name) };
-};
+}
 
 /** Lets the retention period of a patch apply to dead letters too, if `limitsDead` is true. */
 function withDeadTtl(patch: Partial<GroupOptions>, limitsDead: boolean): Partial<GroupOptions> {

@@ -7,7 +7,8 @@ import {
   requireReadableParts,
   toMqttFilter,
 } from '../../core/catalog/access/reader-permissions.ts';
-import { authorized, isAllowed } from '../../core/catalog/access/resource-access.ts';
+import { authorized } from '../../core/catalog/access/require-access.ts';
+import { isAllowed } from '../../core/catalog/access/resource-access.ts';
 import {
   evenPrivate,
   formatLevels,

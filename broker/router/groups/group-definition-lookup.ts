@@ -4,7 +4,7 @@ import {
   isDeadToStopped,
   sqsIgnoresMaxAttempts,
 } from '../../core/catalog/access/dead-letter-permissions.ts';
-import { isVisibleTo } from '../../core/catalog/access/resource-access.ts';
+import { isForeign, isVisibleTo } from '../../core/catalog/access/resource-access.ts';
 import type { GroupKind, GroupRecord } from '../../core/catalog/catalog-record.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import type { ListNames, Page } from '../lists/list-types.ts';
@@ -13,7 +13,8 @@ import { groupView } from '../lists/resource-views.ts';
 import type { QueueView } from '../lists/view-types.ts';
 
 /** A queue or subscription without its counts and its webhook. */
-export interface QueueDefinition extends Pick<QueueView, 'name' | 'id' | 'createdAt' | 'options'> {
+export interface QueueDefinition
+  extends Pick<QueueView, 'name' | 'id' | 'owner' | 'createdAt' | 'options' | 'foreign'> {
   /** The option `deadTo` is set, but a permission or its target is missing. */
   readonly isDeadToStopped?: boolean;
   /** The caller should set `deadTo` again, to take it over. */
@@ -52,6 +53,7 @@ export class GroupDefinitionLookup {
     const deadToOutdated = isDeadToOutdated(catalog.state, actor, record, catalog.runtime.now);
     return {
       ...this.#view(record),
+      foreign: isForeign(actor, record),
       isDeadToStopped: this.#isStopped(record),
       deadToOutdated,
       ignoresMaxAttempts,
@@ -117,12 +119,12 @@ export class GroupDefinitionLookup {
   #view(record: GroupRecord): QueueDefinition {
     return this.#views.getOrInsertComputed(record, () => {
       const { webhook: _secret, ...shown } = record.options;
-      const { name, id, createdAt, options } = groupView(
+      const { name, id, owner, createdAt, options } = groupView(
         this.#catalog.ports,
         { ...record, options: shown },
         [],
       );
-      return { name, id, createdAt, options };
+      return { name, id, owner, createdAt, options };
     });
   }
 }

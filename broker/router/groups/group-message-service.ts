@@ -8,7 +8,7 @@ import { PurgeRequest } from '../../../proto/http/queues.ts';
 import type { IEntry } from '../../../proto/log/protobuf-types.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { AccessAction, Actor } from '../../core/catalog/access/authorize.ts';
+import { type AccessAction, type Actor, isShared } from '../../core/catalog/access/authorize.ts';
 import { isAllowed } from '../../core/catalog/access/resource-access.ts';
 import {
   type GroupKind,
@@ -508,7 +508,7 @@ function redefinition(
 
 /**
  * Builds the catalog entry that applies `patch` to the options of a queue or subscription. Changing
- * `private` needs a permission of its own.
+ * `private` or `shared` needs a permission of its own.
  */
 export function optionsUpdate(
   catalog: CatalogService,
@@ -519,16 +519,16 @@ export function optionsUpdate(
 ): IEntry {
   const { state, ports } = catalog;
   const options = toGroupOptions(group.kind, patch, ports.ofRecord(group).length, group.options);
-  if (
-    options.private !== group.options.private &&
-    !isAllowed(state, actor, 'changePrivate', group)
-  ) {
-    const kept = `private: ${group.options.private}`;
-    const detail = `Only the owner of ${group.name} or an admin may change the option private, and not with a token. To keep it, give ${kept}.`;
+  const before = group.options;
+  const changesAccess =
+    options.private !== before.private || isShared(options) !== isShared(before);
+  if (changesAccess && !isAllowed(state, actor, 'changePrivate', group)) {
+    const kept = `private: ${before.private}, shared: ${isShared(before)}`;
+    const detail = `Only the owner of ${group.name} or an admin may change the options private and shared, and not with a token. To keep them, give ${kept}.`;
     throw new BrokerError('forbidden', { detail });
   }
   const checked = withCheckedTargets(catalog, actor, { ...group, options }, patch, {
-    before: group.options,
+    before,
     isSqs,
   });
   // Labels change name by name, so two changes at once must not overwrite each other.

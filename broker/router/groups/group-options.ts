@@ -15,7 +15,7 @@ import { uniqueJobsProblem } from '../../../proto/shared/check-dedup-options.ts'
 import { retryContradiction } from '../../../proto/shared/check-retry-options.ts';
 import { parseRate, rateRule } from '../../../proto/shared/text/parse-rate.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { Actor } from '../../core/catalog/access/authorize.ts';
+import { type AccessOptions, type Actor, isShared } from '../../core/catalog/access/authorize.ts';
 import { deadTargetOf } from '../../core/catalog/access/dead-letter-permissions.ts';
 import {
   type GroupKind,
@@ -58,6 +58,7 @@ export function toGroupOptions(
     webhookConcurrency,
     webhookHeaders,
     labels,
+    shared: _shared,
     ...same
   } = checked;
   const merged = decodeGroupOptions({
@@ -66,6 +67,7 @@ export function toGroupOptions(
     ...same,
     ...(labels && { labels: toStoredLabels(before?.labels, labels) }),
     ...unsetBy(same),
+    ...accessAfter(checked, before),
     ...(same.maxAttempts !== undefined && { hasDefaultAttempts: false }),
     ...(expiredTo !== undefined && { deadOnExpiry: expiredTo === 'dead' }),
     ...(overflow !== undefined && { dropOldest: overflow === 'drop-oldest' }),
@@ -90,6 +92,19 @@ export function toGroupOptions(
     throw new BrokerError('invalid_options', { detail });
   }
   return merged;
+}
+
+/**
+ * Who may use a group after a patch. Turning on one of `private` and `shared` turns the other off.
+ * Turning one off never turns the other on.
+ */
+function accessAfter(patch: GroupPatch, before: AccessOptions | undefined): AccessOptions {
+  if (patch.private && patch.shared) {
+    throw invalidField('shared', 'and private exclude each other. Turn on only one');
+  }
+  const isPrivate = patch.private ?? (!patch.shared && before?.private === true);
+  const shared = patch.shared ?? (before !== undefined && isShared(before));
+  return { private: isPrivate, restricted: !isPrivate && !shared };
 }
 
 /**

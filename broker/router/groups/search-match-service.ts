@@ -13,7 +13,7 @@ import { parseRate, rateRule } from '../../../proto/shared/text/parse-rate.ts';
 import { ruleSearchProblem } from '../../../proto/shared/text/search/check-postpone-search.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { AccessAction, Actor } from '../../core/catalog/access/authorize.ts';
-import { authorized } from '../../core/catalog/access/resource-access.ts';
+import { authorized } from '../../core/catalog/access/require-access.ts';
 import type { GroupKind } from '../../core/catalog/catalog-record.ts';
 import { decodePostponeRule, hasConditions } from '../../core/postpone/stored-postpone-rule.ts';
 import { formatMessageId, parseMessageId } from '../../core/routing/message-id.ts';

@@ -15,6 +15,7 @@ import { backfillStartOf } from '../../core/catalog/partition-definition-updates
 import { formatLevels, parseFilter, topicOfFilter } from '../../core/routing/topic-filter.ts';
 import type { NodeRuntime } from '../../runtime/node-runtime.ts';
 import type { CatalogService } from '../catalog-service.ts';
+import { invalidField } from '../input-checks.ts';
 import type { ListPage, ListRequest } from '../lists/list-types.ts';
 import { listPage } from '../lists/resource-lister.ts';
 import { groupViews, sumFields } from '../lists/resource-views.ts';
@@ -179,13 +180,10 @@ export class SubscriptionService extends GroupMessageService implements Subscrip
       await this.#automatic.ensureReserved(actor);
     }
     await catalog.retryIfOutdated(() => this.#mustReadTopic(actor, filter));
+    const withAccess = await catalog.withDefaultAccess(this.#inheritPrivacy(filter, patch));
     const topic = catalog.state.topics.get(topicOfFilter(filter.split('/')) ?? '');
     const ports = topic === undefined ? catalog.ports.all : catalog.ports.ofRecord(topic);
-    const options = toGroupOptions(
-      kind,
-      this.#inheritPrivacy(filter, catalog.withDefaultPrivacy(patch)),
-      ports.length,
-    );
+    const options = toGroupOptions(kind, withAccess, ports.length);
     const start = from && { start: { ...from, offsets: [...from.offsets] } };
     const groupDefined = {
       name,
@@ -233,9 +231,14 @@ export class SubscriptionService extends GroupMessageService implements Subscrip
    * Returns a subscription's options, with `private` forced on if its filter reads a private topic.
    */
   #inheritPrivacy(filter: string, options: GroupPatch): GroupPatch {
-    return privateTopicOf(this.#catalog.state, filter) === undefined
-      ? options
-      : { ...options, private: true };
+    const topic = privateTopicOf(this.#catalog.state, filter);
+    if (topic !== undefined && options?.shared) {
+      throw invalidField(
+        'shared',
+        `is not for the private topic ${topic.name}. Give grants instead`,
+      );
+    }
+    return topic === undefined ? options : { ...options, private: true };
   }
 }
 

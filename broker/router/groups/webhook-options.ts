@@ -6,27 +6,20 @@ import type { GroupOptions } from '../../../proto/options.ts';
 import { webhookHeadersProblem } from '../../../proto/shared/text/webhook-headers.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
-import { isDeadToOutdated } from '../../core/catalog/access/dead-letter-permissions.ts';
-import { authorized } from '../../core/catalog/access/resource-access.ts';
-import { delegationOf, replacesToken } from '../../core/catalog/access/run-as-permissions.ts';
+import { authorized } from '../../core/catalog/access/require-access.ts';
 import { maySetWebhook, webhookStopReason } from '../../core/catalog/access/webhook-permissions.ts';
-import {
-  type GroupRecord,
-  groupRecordOf,
-  type TopicRecord,
-} from '../../core/catalog/catalog-record.ts';
+import { type GroupRecord, groupRecordOf } from '../../core/catalog/catalog-record.ts';
 import type { CatalogState } from '../../core/catalog/catalog-state.ts';
 import { concurrencyOf, type Webhook } from '../../core/groups/group-options.ts';
 import type { NodeRuntime } from '../../runtime/node-runtime.ts';
 import type { AddressGuard } from '../../webhook-security/address-guard.ts';
 import { parseSecrets } from '../../webhook-security/signature.ts';
 import { invalidField } from '../input-checks.ts';
-import type { GroupView } from '../lists/view-types.ts';
 
 type WebhookPatch = { readonly [K in keyof GroupOptions & `webhook${string}`]: GroupOptions[K] };
 
 /** Stands for the path and query of a URL that the caller may not see. */
-const hiddenPath = '/…';
+export const hiddenPath = '/…';
 const secretHelp = 'Make one with: echo whsec_$(openssl rand -base64 32)';
 
 /**
@@ -106,56 +99,6 @@ export function shownWebhook(webhook: Webhook | undefined): Partial<GroupOptions
     webhook: webhook.url,
     ...(webhook.concurrency && { webhookConcurrency: webhook.concurrency }),
   };
-}
-
-/**
- * Returns a definition as the actor sees it, with the state of its standing orders. A URL's path
- * and the headers need a permission.
- */
-export function definitionSeenBy<R extends GroupRecord | TopicRecord>(
-  runtime: NodeRuntime,
-  actor: Actor,
-  record: R,
-): R {
-  if (record.kind === 'topic') {
-    return record;
-  }
-  const catalog = runtime.catalog.log.state;
-  const { webhook, deadRoute } = record.options;
-  // Only SQS takes a RedrivePolicy over. Set over REST, it would stop at its token's expiry.
-  const deadToOutdated =
-    !deadRoute?.isSqsPolicy && isDeadToOutdated(catalog, actor, record, runtime.now);
-  if (!webhook) {
-    return deadToOutdated ? { ...record, deadToOutdated } : record;
-  }
-  const { origin, href } = new URL(webhook.url);
-  const hidden = {
-    ...webhook,
-    url: href === `${origin}/` ? webhook.url : origin + hiddenPath,
-    headers: undefined,
-  };
-  const maySet = maySetWebhook(catalog, actor, record);
-  const options = { ...record.options, webhook: maySet ? webhook : hidden };
-  const tokenOutdated =
-    maySet && replacesToken(catalog, actor, delegationOf(catalog, record, 'webhook'));
-  const webhookStopped = webhookStopReason(catalog, record, runtime.now);
-  return { ...record, options, webhookStopped, tokenOutdated, deadToOutdated };
-}
-
-/** The fields about standing orders in the view of a record that `definitionSeenBy` returned. */
-export function standingOrderState(
-  record: GroupRecord & Pick<GroupView, 'webhookStopped' | 'tokenOutdated' | 'deadToOutdated'>,
-) {
-  const { options, webhookStopped, tokenOutdated, deadToOutdated } = record;
-  const setter = options.webhook?.setBy && { webhookSetBy: options.webhook.setBy };
-  const names = options.webhook?.headers && {
-    webhookHeaderNames: options.webhook.headers.map(({ name }) => name),
-  };
-  const outdated = {
-    ...(tokenOutdated && { tokenOutdated }),
-    ...(deadToOutdated && { deadToOutdated }),
-  };
-  return { ...setter, ...names, ...(webhookStopped && { webhookStopped }), ...outdated };
 }
 
 /**

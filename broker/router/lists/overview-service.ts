@@ -8,6 +8,7 @@ import { BrokerError } from '../../core/broker-error.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { may } from '../../core/catalog/access/authorize.ts';
 import { mayUseName } from '../../core/catalog/access/creation-rules.ts';
+import { refusalOf } from '../../core/catalog/access/require-access.ts';
 import { isAllowed, mayShare } from '../../core/catalog/access/resource-access.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import { incidentView } from '../../core/diagnosis/incidents/incident-view.ts';
@@ -139,9 +140,11 @@ export class OverviewService implements OverviewCalls {
     });
     const owner = actions.includes('see') && record?.owner;
     const token = actor.token && { token: actor.token.name };
+    const whyNotConsume = record && refusalOf(catalog.state, actor, 'receive', record);
     return {
       actions,
       ...(owner && { owner }),
+      ...(whyNotConsume && { whyNotConsume }),
       ...token,
       ...(catalog.state.settings.closed && { closed: true }),
     };

@@ -2,7 +2,7 @@ import type { Actor } from '../../core/catalog/access/authorize.ts';
 import type { GroupRecord, TopicRecord } from '../../core/catalog/catalog-record.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
 import type { CatalogService, ResourceKind } from '../catalog-service.ts';
-import { definitionSeenBy } from '../groups/webhook-options.ts';
+import { definitionSeenBy } from '../groups/definition-seen-by.ts';
 import { ignoreRefusal } from '../topics/retry-temporary-errors.ts';
 import { fromGroupOptions } from './resource-views.ts';
 import type { DefinitionView } from './view-types.ts';

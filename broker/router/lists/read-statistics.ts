@@ -6,7 +6,7 @@ import type { QueueRecord } from '../../core/catalog/catalog-record.ts';
 import { deletedId } from '../../runtime/charts/partition-charts.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
 import type { CatalogService } from '../catalog-service.ts';
-import { definitionSeenBy } from '../groups/webhook-options.ts';
+import { definitionSeenBy } from '../groups/definition-seen-by.ts';
 import { formatCursor, parseNumberCursor } from './cursor.ts';
 import { hiddenRecords } from './hidden-resource-counts.ts';
 import { LeaderSurvey } from './leader-survey.ts';

@@ -18,7 +18,7 @@ import type {
   RankPosition,
 } from '../../runtime/queries/partition-query-types.ts';
 import type { CatalogService, RecordOf, ResourceKind } from '../catalog-service.ts';
-import { definitionSeenBy } from '../groups/webhook-options.ts';
+import { definitionSeenBy } from '../groups/definition-seen-by.ts';
 import { type PartitionPort, plainActor } from '../partition-ports.ts';
 import { formatCursor, parseCursor } from './cursor.ts';
 import { hiddenRecords, withHiddenSubscriptions } from './hidden-resource-counts.ts';

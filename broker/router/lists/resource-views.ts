@@ -7,7 +7,7 @@ import type { GroupHealth, Symptoms } from '../../../proto/shared/diagnosis/grou
 import { type Reason, verdictOf } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { firstLevel } from '../../../proto/shared/text/topics/mqtt-names.ts';
-import type { Actor } from '../../core/catalog/access/authorize.ts';
+import { type Actor, isShared } from '../../core/catalog/access/authorize.ts';
 import { isAllowed, isVisibleTo } from '../../core/catalog/access/resource-access.ts';
 import {
   type GroupRecord,
@@ -29,8 +29,9 @@ import type {
   TrafficSpan,
 } from '../../runtime/queries/partition-query-types.ts';
 import type { CatalogService } from '../catalog-service.ts';
+import { callerFieldsOf } from '../groups/definition-seen-by.ts';
 import { postponementFieldsOf } from '../groups/search-match-service.ts';
-import { shownWebhook, standingOrderState } from '../groups/webhook-options.ts';
+import { shownWebhook } from '../groups/webhook-options.ts';
 import type { PartitionPorts } from '../partition-ports.ts';
 import type { LeaderSurvey } from './leader-survey.ts';
 import type {
@@ -249,7 +250,7 @@ export function groupView<R extends GroupRecord>(
     ...(meanRunMs !== undefined && { meanRunMs }),
     paused,
     pending,
-    ...standingOrderState(record),
+    ...callerFieldsOf(record),
   };
   const view = { name, id, owner, createdAt, options, counts, bytes, rates, consumers, ...state };
   if (record.kind === 'queue') {
@@ -339,10 +340,11 @@ export function consumerViews(parts: readonly (readonly ConsumerView[])[]): Cons
 /** Converts the stored options of a queue or subscription to those that clients see. */
 export function fromGroupOptions(kind: GroupRecord['kind'], options: LoggedOptions): GroupOptions {
   const { paused: _paused, deadRoute: _route, hasDefaultAttempts: _default, ...settable } = options;
-  const { deadOnExpiry, dropOldest, webhook, labels, ...same } = settable;
+  const { deadOnExpiry, dropOldest, webhook, labels, restricted: _restricted, ...same } = settable;
   const drops = dropOldest || kind === 'subscription';
   const shown = {
     ...same,
+    shared: isShared(options),
     ...shownWebhook(webhook),
     ...(labels && { labels: JSON.parse(labels) }),
   };

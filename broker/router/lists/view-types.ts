@@ -48,6 +48,8 @@ export interface GroupView extends ResourceView {
    * partitions.
    */
   readonly pending: boolean;
+  /** Another user owns it, and has neither shared it nor given the caller a grant. */
+  readonly foreign?: boolean;
   readonly deadToOutdated?: boolean;
   readonly webhookSetBy?: string;
   readonly webhookHeaderNames?: string[];

@@ -7,7 +7,7 @@ import {
 } from '../../../proto/http/unique-jobs.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { type Actor, may } from '../../core/catalog/access/authorize.ts';
-import { authorized } from '../../core/catalog/access/resource-access.ts';
+import { authorized } from '../../core/catalog/access/require-access.ts';
 import type { QueueRecord } from '../../core/catalog/catalog-record.ts';
 import { notUnique } from '../../core/partition/operations/cancel-jobs.ts';
 import type { PrefixedJob, PrefixedJobs } from '../../runtime/queries/prefixed-jobs-query-types.ts';

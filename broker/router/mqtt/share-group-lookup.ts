@@ -2,7 +2,8 @@
 import { createHash } from 'node:crypto';
 import { parseShare } from '../../../proto/shared/text/topics/mqtt-names.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
-import { isAllowed, storedActor } from '../../core/catalog/access/resource-access.ts';
+import { authorized } from '../../core/catalog/access/require-access.ts';
+import { isAllowed, isVisibleTo, storedActor } from '../../core/catalog/access/resource-access.ts';
 import { storedFilterOf } from '../../core/catalog/access/shared-subscription-permissions.ts';
 import type { SubscriptionRecord } from '../../core/catalog/catalog-record.ts';
 import type { CatalogState } from '../../core/catalog/catalog-state.ts';
@@ -80,6 +81,21 @@ export function joinedSubscription(
   return namesake.id < since && isAllowed(catalog, earlier, 'receive', { ...namesake, options })
     ? namesake
     : undefined;
+}
+
+/**
+ * Throws `forbidden` if a `$share` filter names a subscription that the actor sees but may not
+ * consume. A group of the broker would look the same to the client, while that subscription fills
+ * up. A subscription that is newer than the broker's group stops no member.
+ */
+export function mustNotBypassNamesake(catalog: CatalogState, actor: Actor, share: string): void {
+  const namesake = namesakeOf(catalog, share);
+  if (namesake === undefined || !isVisibleTo(catalog, actor)(namesake)) {
+    return;
+  }
+  if (namesake.id < (brokerSubscriptionFor(catalog, share)?.id ?? Infinity)) {
+    authorized(catalog, actor, 'receive', namesake);
+  }
 }
 
 /** A client that has subscribed to a `$share` filter. */

@@ -28,8 +28,9 @@
 // deleted private topic. The member that meets it drops it (`dropIfAbandoned`).
 //
 // A user may also create a subscription with the group's name and filter. Members who may receive
-// from it use that one, and only its permissions count (`joinedSubscription`). If it is deleted,
-// they join an ordinary group, which can create the topic again as an automatic topic.
+// from it use that one, and only its permissions count (`joinedSubscription`). Other clients that
+// see it are refused. If it is deleted, they all join an ordinary group, which can create the topic
+// again as an automatic topic.
 import { limits } from '../../../proto/limits.ts';
 import {
   addressOfName,
@@ -53,7 +54,12 @@ import { leaseKeyOf } from '../groups/group-message-service.ts';
 import { expectReply } from '../partition-ports.ts';
 import type { MqttTopicService } from './mqtt-topic-service.ts';
 import type { ShareGroupLifecycle } from './share-group-lifecycle.ts';
-import { brokerActor, joinedSubscription, namesakeOf } from './share-group-lookup.ts';
+import {
+  brokerActor,
+  joinedSubscription,
+  mustNotBypassNamesake,
+  namesakeOf,
+} from './share-group-lookup.ts';
 
 /** The subscription behind a `$share/group/filter`, as one member uses it. */
 export interface SharedSubscription {
@@ -116,6 +122,7 @@ export class SharedSubscriptions {
       return { name: group, consumer: actor, judge: () => this.#judgeJoined(actor, joined) };
     }
 
+    mustNotBypassNamesake(catalog.state, actor, share);
     this.#topics.mustRead(actor, filter);
     if (!this.#topics.coversFilter(actor, filter)) {
       throw new BrokerError('forbidden', {

@@ -80,6 +80,14 @@ export class FeatureLevel {
     throw new BrokerError('upgrade_needed', { detail });
   }
 
+  /** Resolves with whether the cluster has this feature level or can rise to it now. */
+  async reaches(level: number): Promise<boolean> {
+    if (this.current < level && this.offered >= level) {
+      await this.#tryToRaise();
+    }
+    return this.current >= level;
+  }
+
   /**
    * Tries to raise the cluster's feature level if this node leads the catalog. A later tick retries
    * after a refusal.
@@ -90,6 +98,10 @@ export class FeatureLevel {
       return;
     }
     this.#retryAt = now + retryMs;
+    await this.#tryToRaise();
+  }
+
+  async #tryToRaise(): Promise<void> {
     await this.#raising.run().catch((error) => {
       if (!(error instanceof BrokerError)) {
         throw error;

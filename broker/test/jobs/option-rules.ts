@@ -75,6 +75,7 @@ export const queueOptionRules: {
   maxHoldMs: { noEffect: 'Only a nack with `hold` reads it.' },
   sendersCancel: { values: [false, true] },
   private: { noEffect: 'The router checks permissions.' },
+  shared: { noEffect: 'The router checks permissions.' },
   description: forPeople,
   labels: forPeople,
   webhook: ofWebhook,

@@ -40,14 +40,17 @@ function permissionsSection(): string {
     ({ who, right = 'none' }) => `${who}/${right}`,
   );
   const permissions = table(
-    ['what', 'who may', 'if it is private', 'permission'],
+    ['what', 'who may', 'if it is shared, or a topic', 'if it is private', 'permission'],
     [...rows.values()].map((rules) => {
       const { who, right } = rules[0]!;
       const isAboutThings = who === 'owner' || right !== undefined;
-      const open = { everyone: 'every user', owner: 'its owner, admins', admin: 'admins' }[who];
-      const hidden =
-        rules[0] === accessTable.create ? open : isAboutThings ? 'its owner, admins' : '';
-      return [rules.map(({ title }) => title).join('; '), open, hidden, right ?? 'none'];
+      const all = 'every user';
+      const owner = 'its owner, admins';
+      const usual = { everyone: all, ifShared: owner, owner, admin: 'admins' }[who];
+      const ifShared = who === 'ifShared' ? all : usual;
+      const ifPrivate = rules[0] === accessTable.create ? usual : owner;
+      const others = isAboutThings ? [ifShared, ifPrivate] : ['', ''];
+      return [rules.map(({ title }) => title).join('; '), usual, ...others, right ?? 'none'];
     }),
   );
   return page(permissions);

@@ -5,10 +5,13 @@ export interface DeniedResource {
   readonly name: string;
   /** Absent if the user may not see the thing. */
   readonly owner?: string | undefined;
+  /** Whether it is a queue or subscription that is neither private nor shared. */
+  readonly isRestricted?: boolean;
 }
 
 /** Tells a logged-in user why an action is refused, and whom to ask. */
-export function accessDeniedText(action: AccessAction, { name, owner }: DeniedResource): string {
+export function accessDeniedText(action: AccessAction, resource: DeniedResource): string {
+  const { name, owner, isRestricted } = resource;
   const { who, right }: AccessRule = accessTable[action];
   if (who === 'admin') {
     return 'Only an admin may do this.';
@@ -28,12 +31,17 @@ export function accessDeniedText(action: AccessAction, { name, owner }: DeniedRe
     return `${name} ${whose}, so you may not do this. ${ask}`;
   }
   const lack = right === 'any' ? 'have no permission' : `lack the ${right} permission`;
-  return `${name} is private, and you ${lack} on it. ${ask}`;
+  return `${name} is ${isRestricted ? 'not shared' : 'private'}, and you ${lack} on it. ${ask}`;
+}
+
+/** Tells a user why `ifNotExists` refuses a queue or subscription of another user. */
+export function foreignNameText(name: string, owner: string): string {
+  return `${name} belongs to ${owner}, who has not shared it. Choose another name, or ask ${owner} for a grant.`;
 }
 
 /** Tells the holder of a token who may do an action that no token may do. */
 export function noTokenText(action: AccessAction): string {
   const { who }: AccessRule = accessTable[action];
-  const whom = { everyone: 'a user', owner: 'the owner or an admin', admin: 'an admin' }[who];
+  const whom = who === 'admin' ? 'an admin' : who === 'owner' ? 'the owner or an admin' : 'a user';
   return `No token may do this. It needs the login of ${whom}.`;
 }

@@ -1,5 +1,6 @@
 import { isMissingName } from '../../../proto/http/paths.ts';
 import { type Labels, mergeLabels } from '../../../proto/options.ts';
+import { foreignNameText } from '../../../proto/shared/text/access-denied-text.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import {
   type DefinitionItem,
@@ -18,6 +19,7 @@ export interface CreateOptions extends CallOptions {
    * names it. Omitted options, secrets and `paused` are not compared. If your previous token set up
    * the webhook, `deadTo` or schedule, your current token takes it over. Without permission to
    * create it, you get the existing resource if you may see it. Its options are then not compared.
+   * Another user's queue or subscription is refused, unless it is shared or you have a grant for it.
    */
   readonly ifNotExists?: boolean;
 }
@@ -66,6 +68,21 @@ function refusalOf(error: unknown, code: string): ChasquiError | undefined {
 export const ignoreErrorCode = (code: string) => (error: unknown) =>
   refusalOf(error, code) ? undefined : Promise.reject(error);
 
+/**
+ * Returns an existing resource for the caller to use as their own. Throws if it is another user's:
+ * two programs that chose the same name would take each other's messages.
+ */
+export function refuseForeign<View extends DefinitionItem>(
+  kind: DefinitionKind,
+  found: View,
+): View {
+  if (!found.foreign) {
+    return found;
+  }
+  const detail = foreignNameText(String(found.name), String(found.owner));
+  throw new ChasquiError(kind === 'queue' ? 'queue_exists' : 'subscription_exists', { detail });
+}
+
 /** Creates a resource, or returns the existing one if its options match. */
 export async function createIfNotExists<View extends DefinitionItem>(
   creation: Creation<View>,
@@ -75,16 +92,17 @@ export async function createIfNotExists<View extends DefinitionItem>(
     return await create();
   } catch (error) {
     if (refusalOf(error, 'forbidden') !== undefined) {
-      return find().catch((unseen) =>
+      const seen = await find().catch((unseen) =>
         Promise.reject(unseen instanceof ChasquiError ? error : unseen),
       );
+      return refuseForeign(kind, seen);
     }
 
     const refusal = refusalOf(error, `${kind}_exists`);
     if (refusal === undefined) {
       throw error;
     }
-    const found = await find();
+    const found = refuseForeign(kind, await find());
     const [detail] = Object.keys(wanted).flatMap((name) =>
       differenceOf(kind, name, optionsOf(found), wanted),
     );

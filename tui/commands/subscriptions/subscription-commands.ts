@@ -1,5 +1,6 @@
 import { groupOptions } from '../../../proto/options.ts';
 import type { SeekResult, Subscription, SubscriptionStart } from '../../client/client.ts';
+import { refuseForeign } from '../../client/internal.ts';
 import { hasErrorCode } from '../../operations/has-error-code.ts';
 import { omitUndefined } from '../../operations/omit-undefined.ts';
 import { unsettledCount } from '../../operations/unsettled-count.ts';
@@ -134,7 +135,7 @@ export const create = defineCommand({
       if (!options.ifNotExists || !hasErrorCode(error, 'subscription_exists')) {
         throw error;
       }
-      return subscriptions.info(name, context.call);
+      return refuseForeign('subscription', await subscriptions.info(name, context.call));
     }
   },
 });

@@ -58,8 +58,19 @@ export interface Resource {
   readonly kind?: 'queue' | 'topic';
   readonly name: string;
   readonly owner: string;
-  readonly options: { readonly private: boolean };
+  readonly options: AccessOptions;
 }
+
+/** The stored options that say who may use a resource without a grant. */
+export interface AccessOptions {
+  readonly private: boolean;
+  /** Only a queue or subscription has it. See `GroupOptions`. */
+  readonly restricted?: boolean;
+}
+
+/** Whether every user may consume a resource. That holds for a public topic too. */
+export const isShared = (options: AccessOptions): boolean =>
+  !options.private && !options.restricted;
 
 /** Stands for every public topic, which a filter with a leading wildcard reads. */
 export const publicTopics: Resource = {
@@ -91,7 +102,8 @@ export function may(
 /** The rule or grant that allows the actor's user an action. It ignores the limits of a token. */
 export function ruleFor(actor: Actor, action: AccessAction, resource: Resource, part?: string) {
   const { who }: AccessRule = accessTable[action];
-  if (who === 'everyone' && !resource.options.private) {
+  const { options } = resource;
+  if ((who === 'everyone' && !options.private) || (who === 'ifShared' && isShared(options))) {
     return 'public';
   }
   if (who !== 'admin' && actor.user === resource.owner) {
@@ -125,7 +137,11 @@ export function explainRefusal(
     return whyTokenFails(scope, action);
   }
   const owner = may(actor, 'see', resource) ? resource.owner : undefined;
-  return accessDeniedText(action, { name: part ?? resource.name, owner });
+  return accessDeniedText(action, {
+    name: part ?? resource.name,
+    owner,
+    isRestricted: !resource.options.private,
+  });
 }
 
 function whyTokenFails(scope: AccessGrant, action: AccessAction): string {

@@ -25,7 +25,8 @@ import type { CatalogState } from '../catalog-state.ts';
 import { type Actor, forbiddenError, may, type Resource, ruleFor } from './authorize.ts';
 import { existingOrAutoTopic, requireMayUseName } from './creation-rules.ts';
 import { readableParts } from './reader-permissions.ts';
-import { authorized, requireMayCreate, storedActor, withTopicPrivacy } from './resource-access.ts';
+import { authorized } from './require-access.ts';
+import { requireMayCreate, storedActor, withTopicPrivacy } from './resource-access.ts';
 
 /** The action that a question about a permission stands for. */
 const actionOfPermission: Record<Permission, AccessAction> = {
@@ -132,7 +133,8 @@ function verdictOf(
     return no('token', `The user may, but this token has only ${describe(actor.scope!)}.`);
   }
   if (rule === 'public') {
-    return yes(rule, 'It is public, so every user may.');
+    const needsSharing = accessTable[action].who === 'ifShared' && resource.kind !== 'topic';
+    return yes(rule, `It is ${needsSharing ? 'shared' : 'public'}, so every user may.`);
   }
   if (rule === 'owner' || rule === 'admin') {
     return yes(rule, `${actor.user} is ${rule === 'owner' ? 'its owner' : 'an admin'}.`);
@@ -148,7 +150,7 @@ function denial(
   address: string | undefined,
 ): AccessVerdict {
   const { who, right }: AccessRule = accessTable[action];
-  const reason = who === 'everyone' ? 'It is private' : 'That is for its owner and admins';
+  const reason = whyGrantIsNeeded(who, resource);
   if (right === undefined) {
     return no('none', `${reason}. No grant allows it.`);
   }
@@ -172,6 +174,13 @@ function denial(
     sentences.push('Grants with %c count only for an MQTT client: name its id.');
   }
   return no('none', sentences.join(' '));
+}
+
+function whyGrantIsNeeded(who: AccessRule['who'], { options }: Resource): string {
+  if (who === 'owner' || who === 'admin') {
+    return 'That is for its owner and admins';
+  }
+  return options.private ? 'It is private' : 'It is not shared';
 }
 
 function creation(catalog: CatalogState, actor: Actor, name: string): AccessVerdict {

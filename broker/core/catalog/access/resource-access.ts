@@ -1,3 +1,4 @@
+import { accessTable } from '../../../../proto/access-table.ts';
 import { BrokerError } from '../../broker-error.ts';
 import type { LeaseHolder } from '../../dispatch/leases/lease.ts';
 import { shareOwner } from '../../groups/group-definition.ts';
@@ -13,47 +14,23 @@ import {
   publicTopics,
   type Resource,
   requireAllowed,
+  ruleFor,
 } from './authorize.ts';
 
 type Catalog = Pick<CatalogState, 'topics' | 'user' | 'grants'>;
 type AnyRecord = GroupRecord | TopicRecord;
 
-/**
- * Returns the queue, topic or subscription if the actor may do this action to it. @throws
- * BrokerError `forbidden`
- */
-export function authorized<R extends AnyRecord>(
-  catalog: Catalog,
-  actor: Actor,
-  action: AccessAction,
-  record: R,
-): R {
-  const known = withTopicPrivacy(catalog, record);
-  if (!passesTable(catalog, actor, action, known)) {
-    throw forbiddenError(actor, action, known as Resource);
-  }
-  const isRead = action === 'receive' || action === 'browse' || action === 'watch';
-  if (isRead && known.kind === 'subscription' && known.options.private) {
-    mustStillReadTopic(catalog, actor, action, known);
-  }
-  return known;
-}
-
-/** Whether `authorized` would pass. */
+/** Whether the actor may do this action to a queue, topic or subscription. */
 export function isAllowed(
   catalog: Catalog,
   actor: Actor,
   action: AccessAction,
   record: AnyRecord,
 ): boolean {
-  try {
-    return Boolean(authorized(catalog, actor, action, record));
-  } catch (error) {
-    if (error instanceof BrokerError) {
-      return false;
-    }
-    throw error;
-  }
+  return (
+    passesTable(catalog, actor, action, record) &&
+    topicRefusal(catalog, actor, action, record) === undefined
+  );
 }
 
 /** Returns a filter for the queues, topics and subscriptions that the actor may see. */
@@ -61,16 +38,25 @@ export function isVisibleTo(catalog: Catalog, actor: Actor): (record: AnyRecord)
   return (record) => passesTable(catalog, actor, 'see', record);
 }
 
-function passesTable(
+/** Whether the access table allows the action. It ignores the topic of a subscription. */
+export function passesTable(
   catalog: Catalog,
   actor: Actor,
   action: AccessAction,
   record: AnyRecord,
 ): boolean {
   const resource = withTopicPrivacy(catalog, record) as Resource;
-  // The maker of a `$share` group may see and delete it, but read it only as a member.
-  const maker = (action === 'see' || action === 'delete') && 'maker' in record && record.maker;
+  const maker = 'maker' in record && isForMaker(action, resource) && record.maker;
   return may(actor, action, maker ? { ...resource, owner: maker } : resource);
+}
+
+/**
+ * Whether the maker of a `$share` group counts as its owner. A private group may hold the topics of
+ * other members, so its maker reads it only as a member.
+ */
+function isForMaker(action: AccessAction, { options }: Resource): boolean {
+  const isConsuming = accessTable[action].who === 'ifShared';
+  return action === 'see' || action === 'delete' || (isConsuming && !options.private);
 }
 
 /**
@@ -97,32 +83,44 @@ export function privateTopicOf({ topics }: Catalog, filter: string): TopicRecord
 }
 
 /**
- * Refuses to read a subscription to a private topic unless its owner or the actor may read its
- * whole filter.
+ * Says why a subscription to a private topic may not be read: neither its owner nor the actor may
+ * read its whole filter. Undefined if its topic is no obstacle.
  */
-function mustStillReadTopic(
+export function topicRefusal(
   catalog: Catalog,
   actor: Actor,
   action: AccessAction,
-  subscription: GroupRecord,
-): void {
-  const { filter, routes } = subscription;
+  record: AnyRecord,
+): string | undefined {
+  const isRead = action === 'receive' || action === 'browse' || action === 'watch';
+  if (!isRead || record.kind !== 'subscription') {
+    return undefined;
+  }
+  const { filter, routes } = record;
   if (routes && !may(actor, action, { ...publicTopics, options: { private: true } }, filter)) {
-    throw new BrokerError('forbidden', {
-      detail: 'This group may hold any private topic. Join it over MQTT.',
-    });
+    return 'This group may hold any private topic. Join it over MQTT.';
   }
   const topic = privateTopicOf(catalog, filter);
   if (
     topic === undefined ||
     may(actor, action, topic, filter) ||
-    ownerMayRead(catalog, subscription, topic)
+    ownerMayRead(catalog, record, topic)
   ) {
-    return;
+    return undefined;
   }
-  throw new BrokerError('forbidden', {
-    detail: `Its owner may not read the topic ${topic.name} any more, or not all of ${filter}.`,
-  });
+  return `Its owner may not read the topic ${topic.name} any more, or not all of ${filter}.`;
+}
+
+/**
+ * Whether a queue or subscription is another user's, who has neither shared it nor given the
+ * actor's user a grant for it. A program that declares it has probably chosen a taken name.
+ */
+export function isForeign(actor: Actor, record: GroupRecord): boolean {
+  if (!record.options.restricted) {
+    return false;
+  }
+  const { name, owner } = record;
+  return ruleFor(actor, 'see', { name, owner, options: { private: true } }) === undefined;
 }
 
 /** Whether the owner of a subscription has permission to read its whole filter. */

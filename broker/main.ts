@@ -4,7 +4,11 @@ import type { Logger } from 'pino';
 import { eventHelp } from '../proto/event-table.ts';
 import { limits } from '../proto/limits.ts';
 import { catalogPartition } from '../proto/log/partition-hash.ts';
-import { clusterDefaults, type SettingFields } from '../proto/node-settings.ts';
+import {
+  clusterDefaults,
+  type RegistrationMode,
+  type SettingFields,
+} from '../proto/node-settings.ts';
 import { type StorageAdapter, StorageError } from '../storage-adapters/storage-adapter.ts';
 import { findAdmin } from './auth/accounts.ts';
 import type { HashCost } from './auth/password-hasher.ts';
@@ -72,7 +76,7 @@ export interface NodeSettings
   readonly localAdmin: boolean;
   /** The first admin's password. It has no option, because all users can see arguments. */
   readonly adminPassword?: string | undefined;
-  readonly registration: 'open' | 'closed';
+  readonly registration: RegistrationMode;
   readonly logLevel: string;
   readonly insecure: boolean;
   /**
@@ -342,7 +346,7 @@ async function openCoordination(
   settings: NodeSettings,
   { log, clock, onFailure, about, certificates, guard, statusServer }: Tools,
 ): Promise<Pick<RuntimeOptions, 'coordinator' | 'cluster'>> {
-  const { node, cluster, insecure } = settings;
+  const { node, cluster } = settings;
   if (cluster === undefined) {
     return { coordinator: createStandaloneCoordinator };
   }
@@ -358,7 +362,7 @@ async function openCoordination(
     node,
     listen: peerListen,
     advertise: peerAdvertise,
-    insecure,
+    insecure: cluster.insecurePeers === true,
     ...about,
     log,
     ...(tls === undefined ? {} : { tls: readPeerTls(tls) }),
@@ -578,6 +582,7 @@ async function serve(node: NodeParts): Promise<RunningNode> {
   return {
     addresses,
     router,
+    hadUsers: runtime.catalog.log.state.users.size > 0,
     hadAdmin: findAdmin(runtime.catalog.log.state) !== undefined,
     failed,
     renewCertificates: () => certificates.renewAll(),

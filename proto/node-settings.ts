@@ -54,6 +54,12 @@ export const clusterDefaults = {
   keepMovedReplicasMs: 15 * 60_000,
 };
 
+/**
+ * The callers who may create an account without an admin: anybody, direct clients on the node's own
+ * machine, or nobody.
+ */
+export type RegistrationMode = (typeof settingTable.registration.choices)[number];
+
 /** The variable with the first admin's password. */
 export const adminPasswordVariable = 'CHASQUI_NODE_ADMIN_PASSWORD';
 
@@ -157,6 +163,12 @@ export const clusterSettingTable = {
     heading: 'Cluster',
     help: 'Private key for --peer-cert',
   },
+  insecurePeers: {
+    type: 'flag',
+    field: 'cluster.insecurePeers',
+    heading: 'Cluster',
+    help: 'Let nodes talk without certificates beyond loopback; anybody who reaches --peer-listen can then act as a node',
+  },
 } as const satisfies SettingTable;
 
 /** All settings of a node. */
@@ -196,9 +208,9 @@ export const settingTable = {
   registration: {
     type: 'choice',
     placeholder: 'who',
-    choices: ['open', 'closed'],
+    choices: ['open', 'local', 'closed'],
     heading: 'Access and TLS',
-    help: 'Who may register; default open on loopback without a proxy, else closed',
+    help: 'Who may register: anybody, clients on this machine, or nobody; default closed, and local for up on loopback',
   },
   trustedProxies: {
     type: 'list',
@@ -369,7 +381,7 @@ export const settingTable = {
   insecure: {
     type: 'flag',
     heading: 'Access and TLS',
-    help: 'Listen without TLS on an address that others can reach',
+    help: 'Listen for clients without TLS on an address that others can reach',
   },
   ...clusterSettingTable,
 } as const satisfies SettingTable;

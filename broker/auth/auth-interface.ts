@@ -31,6 +31,11 @@ export interface AlteredUser extends UserView {
   readonly affected?: Affected[];
 }
 
+export interface RegisterOptions {
+  /** Whether the caller is a direct client on the node's own machine. */
+  readonly isLocal?: boolean;
+}
+
 export interface VerifyOptions {
   readonly mayBeHeartbeat?: boolean;
 }
@@ -42,8 +47,13 @@ export interface Auth {
   readonly accessKeys: Pick<AccessKeys, 'find'>;
   readonly claimants: Pick<TokenOwnerLookup, 'ofToken' | 'ofAccessKey'>;
   readonly feedTickets: Pick<FeedTickets, 'issue' | 'verify'>;
-  /** Creates a user. When registration is closed, `by` must be an admin. */
-  register(username: string, password: string, by?: Actor): Promise<UserView>;
+  /** Creates a user. When registration is closed to the caller, `by` must be an admin. */
+  register(
+    username: string,
+    password: string,
+    by?: Actor,
+    options?: RegisterOptions,
+  ): Promise<UserView>;
   /** Creates a user with a password hash of Mosquitto. Only admins may call it. */
   importUser(by: Actor, username: string, mosquittoHash: string): Promise<UserView>;
   /**

@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import type { KeyReplacement } from '../../proto/http/cluster.ts';
 import type { Handover, HandoverCounts, RemovedUser } from '../../proto/http/users.ts';
 import { limits } from '../../proto/limits.ts';
+import type { RegistrationMode } from '../../proto/node-settings.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { Actor } from '../core/catalog/access/authorize.ts';
 import { may, patternMatchesName, requireAllowed } from '../core/catalog/access/authorize.ts';
@@ -39,6 +40,7 @@ import type {
   Auth,
   Identity,
   IssuedTokens,
+  RegisterOptions,
   UserChange,
   UserView,
   VerifyOptions,
@@ -79,8 +81,7 @@ export type { LoggedInConnection };
 export interface AuthOptions {
   readonly catalog: CatalogWriter;
   readonly clock: AuthDependencies['clock'];
-  /** `open`: anyone may register. `closed`: only admins create users. */
-  readonly registration: 'open' | 'closed';
+  readonly registration: RegistrationMode;
   /** Calls per second that one user may make at this node. Default: no limit. */
   readonly rateLimit?: number | undefined;
   /** Starts a timer. Default: the system's timers. */
@@ -161,9 +162,17 @@ export class NodeAuth implements Auth {
     };
   }
 
-  async register(username: string, password: string, by?: Actor): Promise<UserView> {
-    if (this.#registration === 'closed' && !(by && may(by, 'manageUsers'))) {
-      throw new BrokerError('registration_closed');
+  async register(
+    username: string,
+    password: string,
+    by?: Actor,
+    { isLocal = false }: RegisterOptions = {},
+  ): Promise<UserView> {
+    const mode = this.#registration;
+    const isOpen = mode === 'open' || (mode === 'local' && isLocal);
+    if (!isOpen && !(by && may(by, 'manageUsers'))) {
+      const detail = 'Only clients on the machine of this node may register, without a proxy.';
+      throw new BrokerError('registration_closed', mode === 'local' ? { detail } : {});
     }
     return viewOf(await this.#accounts.register(username, password));
   }

@@ -95,7 +95,7 @@ export class GrpcPeerNetwork implements PeerNetwork {
     const credentials = new PeerCredentials(node, tls, insecure);
     credentials.allow(wanted.host);
     if (advertise !== undefined) {
-      parsePeerAddress(advertise);
+      credentials.allow(parsePeerAddress(advertise).host);
     } else if (wanted.host === '0.0.0.0' || wanted.host === '::') {
       // A wildcard host cannot be advertised. Port 0 is fine: the real port is advertised.
       const text = `Other nodes cannot connect to ${wanted.host}: give this node's address with --peer-advertise.`;

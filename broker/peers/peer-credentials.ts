@@ -69,7 +69,7 @@ export class PeerCredentials {
     }
     throw new PeerNetworkError(
       'cleartext',
-      `${host} is not a loopback address, and nodes do not talk in the clear there: give them certificates, or --insecure to do it anyway.`,
+      `${host} is not a loopback address, so nodes need certificates there: --peer-ca, --peer-cert and --peer-key. If the cluster already runs without them, add --insecure-peers: anybody who reaches this port can then act as a node.`,
     );
   }
 

@@ -22,4 +22,6 @@ export interface ClusterSettings {
   readonly given?: { readonly copies: number | undefined; readonly minInSync: number | undefined };
   /** PEM files. Without them the nodes do not encrypt their connections. */
   readonly tls: { readonly ca: string; readonly cert: string; readonly key: string } | undefined;
+  /** Whether nodes without `tls` may use addresses other than loopback. */
+  readonly insecurePeers?: boolean | undefined;
 }

@@ -19,6 +19,7 @@ class Run {
       addresses,
       router: this.router,
       failed: this.failure.promise,
+      hadUsers: true,
       hadAdmin: true,
       renewCertificates: () => {
         this.renewals += 1;

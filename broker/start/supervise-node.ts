@@ -8,6 +8,8 @@ export interface RunningNode {
    * a new one.
    */
   readonly router: Router;
+  /** Whether any user existed when the node began to serve. */
+  readonly hadUsers: boolean;
   /** Whether an enabled admin existed when the node began to serve. */
   readonly hadAdmin: boolean;
   /** Stops the node: ends long-polls, finishes pending writes and closes the store. Idempotent. */
@@ -82,6 +84,7 @@ export async function superviseNode(
     get router() {
       return node.router;
     },
+    hadUsers: node.hadUsers,
     hadAdmin: node.hadAdmin,
     failed: failure(),
     renewCertificates: () => node.renewCertificates(),

@@ -115,7 +115,7 @@ const hasManyReasons: ReadonlySet<ErrorCode> = new Set([
 const needShell: ReadonlySet<ErrorCode> = new Set(['unreachable', 'forbidden_address']);
 
 const logInToOtherStore =
-  '`chasqui login USER` logs in to this store, and `chasqui register USER` creates an account in it. If the node is yours, start it with `chasqui up` instead of `serve`: that logs you in as its admin. `chasqui context use local` then switches to that login.';
+  '`chasqui login USER` logs in to this store, if you have an account in it. If the node is yours, start it with `chasqui up` instead of `serve`: that logs you in as its admin. `chasqui context use local` then switches to that login.';
 
 const logIn =
   '`chasqui login` logs in and saves a context. A command with --url or CHASQUI_URL does not use the context.';
@@ -123,6 +123,7 @@ const logIn =
 const nextSteps: Partial<Record<ErrorCode, string>> = {
   unauthenticated: logIn,
   invalid_refresh_token: '`chasqui login` logs in again.',
+  registration_closed: 'An admin creates accounts with `chasqui user create USER`.',
   forbidden_address:
     'If the node is yours and the receiver is on its machine, restart the node with `chasqui up --webhook-allow 127.0.0.1`.',
   queue_not_found: '`chasqui queue ls` lists them, `chasqui queue create` makes one.',

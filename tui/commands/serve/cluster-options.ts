@@ -65,6 +65,7 @@ export function clusterSettings(
       given: { copies: given.copies, minInSync: given.minInSync },
     }),
     tls: tlsOf(given),
+    ...(given.insecurePeers && { insecurePeers: true }),
   };
 }
 

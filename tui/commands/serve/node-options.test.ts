@@ -2,14 +2,14 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { CommandError } from '../command-error.ts';
 import { variableName } from './env-and-config-file.ts';
-import { type NodeOptions, nodeOptions, nodeSettings } from './node-options.ts';
+import { localNodeSettings, type NodeOptions, nodeOptions, nodeSettings } from './node-options.ts';
 
 const none = Object.fromEntries(
   Object.entries(nodeOptions).map(([key, option]) => [key, option.absent]),
 ) as NodeOptions;
 const home = { HOME: '/nowhere/ana' };
 
-test('without options a node listens on loopback, keeps its data at home and lets anyone register', () => {
+test('without options a node listens on loopback, keeps its data at home and lets nobody register', () => {
   assert.equal(nodeSettings(none, home, false), {
     node: 'node1',
     data: '/nowhere/ana/.local/share/chasqui',
@@ -19,7 +19,7 @@ test('without options a node listens on loopback, keeps its data at home and let
     listen: ['http://127.0.0.1:7470'],
     partitions: undefined,
     localAdmin: false,
-    registration: 'open',
+    registration: 'closed',
     logLevel: 'info',
     insecure: false,
     cluster: undefined,
@@ -54,16 +54,6 @@ test('a list in a variable is separated by commas, a switch is true or false', (
   assert.is(nodeSettings(none, { ...home, CHASQUI_NODE_INSECURE: '0' }, false).insecure, false);
 });
 
-test('a named proxy closes registration unless it was opened', () => {
-  const proxied = { ...none, trustedProxies: ['127.0.0.1'] };
-  assert.is(nodeSettings(proxied, home, false).registration, 'closed');
-  assert.is(
-    nodeSettings(none, { ...home, CHASQUI_NODE_TRUSTED_PROXIES: '::1' }, false).registration,
-    'closed',
-  );
-  assert.is(nodeSettings({ ...proxied, registration: 'open' }, home, false).registration, 'open');
-});
-
 test('an MQTT setting that could have no effect is refused', () => {
   const settingsOf = (options: Partial<NodeOptions>) =>
     nodeSettings({ ...none, ...options }, home, false);
@@ -76,23 +66,6 @@ test('an MQTT setting that could have no effect is refused', () => {
   assert.is(
     settingsOf({ mqttClientCa: '~/ca.pem', listen: ['wss://127.0.0.1'] }).mqttClientCa,
     '/nowhere/ana/ca.pem',
-  );
-});
-
-test('beyond loopback registration is closed unless it was opened', () => {
-  const listen = ['http://127.0.0.1:7470', 'http://0.0.0.0:7470'];
-  assert.is(nodeSettings({ ...none, listen }, home, false).registration, 'closed');
-  assert.is(
-    nodeSettings({ ...none, listen, registration: 'open' }, home, false).registration,
-    'open',
-  );
-  assert.is(
-    nodeSettings({ ...none, listen: ['http://localhost:1'] }, home, false).registration,
-    'open',
-  );
-  assert.is(
-    nodeSettings({ ...none, listen: ['http://127.evil.example:1'] }, home, false).registration,
-    'closed',
   );
 });
 
@@ -119,10 +92,29 @@ test('every option of a node has a variable of its own', () => {
   assert.ok(names.includes('CHASQUI_NODE_LOG_LEVEL') && names.includes('CHASQUI_NODE_NAME'));
 });
 
-test('a node that advertises a public URL closes registration, although it listens on loopback', () => {
+test('an advertised URL is normalised', () => {
   const env = { ...home, CHASQUI_NODE_ADVERTISE: 'https://N1.example.com:443/' };
-  const { advertise, registration } = nodeSettings(none, env, false);
-  assert.equal([advertise, registration], ['https://n1.example.com', 'closed']);
+  assert.is(nodeSettings(none, env, false).advertise, 'https://n1.example.com');
+});
+
+test('up lets its own machine register, unless its settings show that others can reach it', () => {
+  const modeOf = (options: Partial<NodeOptions>, env = {}) =>
+    localNodeSettings({ ...none, ...options }, { ...home, ...env }).registration;
+  assert.is(modeOf({}), 'local');
+  assert.is(modeOf({ listen: ['http://localhost:1', 'mqtt://[::1]:2'] }), 'local');
+  assert.is(modeOf({ registration: 'closed' }), 'closed');
+  assert.is(modeOf({}, { CHASQUI_NODE_REGISTRATION: 'closed' }), 'closed');
+  assert.is(modeOf({}, { CHASQUI_NODE_TRUSTED_PROXIES: '::1' }), 'closed');
+
+  for (const reachable of [
+    { listen: ['http://127.0.0.1:7470', 'http://0.0.0.0:7470'] },
+    { listen: ['http://127.evil.example:1'] },
+    { advertise: 'https://n1.example.com' },
+    { trustedProxies: ['127.0.0.1'] },
+  ]) {
+    assert.is(modeOf(reachable), 'closed');
+    assert.is(modeOf({ ...reachable, registration: 'open' }), 'open');
+  }
 });
 
 test('a URL to which no client can connect is not advertised', () => {

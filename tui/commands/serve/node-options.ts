@@ -87,8 +87,7 @@ export function nodeSettings(typed: NodeOptions, env: Env, localAdmin: boolean):
   const given = withFilesFromHome({ ...typed, ...fromVariables(nodeOptions, typed, env) }, env);
   const listen = given.listen.length === 0 ? [defaultUrl] : given.listen;
   const advertise = given.advertise === undefined ? undefined : advertisedUrl(given.advertise);
-  const addresses = advertise === undefined ? listen : [...listen, advertise];
-  const loopback = addresses.every((address) => isLoopbackHost(listenUrl(address).hostname));
+  listen.forEach(listenUrl);
   checkMqtt(given);
   return {
     ...toFields(given),
@@ -100,12 +99,26 @@ export function nodeSettings(typed: NodeOptions, env: Env, localAdmin: boolean):
     partitions: given.partitions,
     localAdmin,
     ...(env[adminPasswordVariable] && { adminPassword: env[adminPasswordVariable] }),
-    registration:
-      given.registration ?? (loopback && given.trustedProxies.length === 0 ? 'open' : 'closed'),
+    registration: given.registration ?? 'closed',
     logLevel: given.logLevel ?? 'info',
     insecure: given.insecure,
     cluster: clusterSettings(given, env),
   };
+}
+
+/**
+ * Builds the settings of a node that `up` starts. Its owner logs in as admin without a password.
+ * Clients on its machine may register, unless the settings show that others can reach the node.
+ * @throws CommandError `usage`
+ */
+export function localNodeSettings(typed: NodeOptions, env: Env): NodeSettings {
+  const settings = nodeSettings(typed, env, true);
+  const { listen, advertise = [], trustedProxies } = settings;
+  const isPrivate =
+    trustedProxies === undefined &&
+    listen.concat(advertise).every((address) => isLoopbackHost(listenUrl(address).hostname));
+  const { registration = typed.registration } = fromVariables(nodeOptions, typed, env);
+  return { ...settings, registration: registration ?? (isPrivate ? 'local' : 'closed') };
 }
 
 /**

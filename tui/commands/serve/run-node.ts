@@ -8,10 +8,13 @@ export interface ServingNode {
   readonly addresses: readonly string[];
   readonly data: string;
   readonly pid: number;
-  /** Whether anyone may register an account. */
-  readonly registration?: 'open' | 'closed';
+  readonly registration?: NodeSettings['registration'];
+  /** Set only if the store has no user. */
+  readonly lacksUsers?: true;
   /** Set only if the store has no admin. */
   readonly lacksAdmin?: true;
+  /** Set only if the data directory has an admin's session. */
+  readonly localAdmin?: true;
   /** The name of the client connection (context) that was saved for the node. */
   readonly context?: string;
   /** Whether the node was already running, started by another process. */
@@ -54,7 +57,9 @@ export async function* runNode(
       data: settings.data,
       pid: process.pid,
       registration: settings.registration,
+      ...(!node.hadUsers && { lacksUsers: true }),
       ...(!node.hadAdmin && { lacksAdmin: true }),
+      ...(settings.localAdmin && { localAdmin: true }),
     };
     failure = await unlessAborted(node.failed, stopped).catch(() => undefined);
   } finally {

@@ -5,36 +5,12 @@ import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-directory.ts';
-import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { defaultUrl } from '../../../proto/node-settings.ts';
-import {
-  closedUrl,
-  runCommandLine,
-  type StartedCommand,
-  startCommandLine,
-  withCommands,
-} from '../test/with-commands.ts';
+import { whileRunning } from '../test/while-running.ts';
+import { closedUrl, runCommandLine, withCommands } from '../test/with-commands.ts';
 
 const quiet = ['--log-level', 'silent'];
 const anywhere = ['--listen', 'http://127.0.0.1:0'];
-
-/** Runs the command during `use`, then interrupts it and expects exit code 0. */
-async function whileRunning(
-  command: readonly string[],
-  use: (serving: StartedCommand) => Promise<void>,
-): Promise<void> {
-  const started = startCommandLine(command);
-  const ended = started.ended.then(({ err }) => err);
-  const first = waitUntil('it serves', () => started.shell.out() !== '');
-  const early = await Promise.race([first.then(() => undefined), ended]);
-  assert.is(early, undefined);
-  try {
-    await use(started);
-  } finally {
-    started.shell.interrupt();
-    assert.is((await started.ended).exitCode, 0);
-  }
-}
 
 test('serve on a directory that is in use says so in one sentence', () =>
   withTemporaryDirectory((data) =>

@@ -4,26 +4,41 @@ import { details, text } from '../print/output-view.ts';
 import { rowPrinter } from '../print/row-printer.ts';
 import type { ServingNode } from './run-node.ts';
 
-const howToGetAdmin =
-  'none yet. To get one, start the node with up instead of serve, add --admin-password-file FILE, or set CHASQUI_NODE_ADMIN_PASSWORD';
+const withPassword =
+  'Or give the user admin a password, with --admin-password-file FILE or CHASQUI_NODE_ADMIN_PASSWORD';
+
+type Row = readonly [label: string, value: string | undefined];
+
+/** The rows that say how to get an account and log in. */
+function accountRows(serving: ServingNode): Row[] {
+  const { addresses, data, registration, lacksUsers, lacksAdmin, localAdmin } = serving;
+  const at = { url: addresses[0] };
+  const logIn = formatCommand(at, 'login', ['USER']);
+  const logInAsAdmin = formatCommand({}, 'login', [], ['--data', data]);
+  const getAdmin = `none yet. Start the node again with --local-admin, then run: ${logInAsAdmin}`;
+  const adminRows: Row[] = [
+    ['admin', lacksAdmin ? getAdmin : localAdmin && logInAsAdmin],
+    ['', lacksAdmin && withPassword],
+  ];
+  if (registration === 'open' || registration === 'local') {
+    return [['register', formatCommand(at, 'register', ['USER'])], ['log in', logIn], ...adminRows];
+  }
+  return [
+    ...adminRows,
+    ['register', registration && 'closed. An admin adds a user with: chasqui user create USER'],
+    ['log in', lacksUsers ? undefined : logIn],
+  ];
+}
 
 /** Formats the startup text that says where a node listens and how to reach it. */
 export function startupText(serving: ServingNode): string {
-  const { addresses, data, registration, context, attached } = serving;
-  const at = { url: addresses[0] };
+  const { addresses, data, context, attached } = serving;
   return details([
     ['node', addresses.join(', ')],
     ['data', data],
     ...(context === undefined
-      ? ([
-          [
-            'register',
-            registration === 'open' ? formatCommand(at, 'register', ['USER']) : undefined,
-          ],
-          ['log in', formatCommand(at, 'login', ['USER'])],
-        ] as const)
+      ? accountRows(serving)
       : ([['context', `chasqui context use ${context}`]] as const)),
-    ['admin', serving.lacksAdmin && howToGetAdmin],
     [
       'stop',
       attached === true

@@ -6,8 +6,8 @@ import { defaultUrl } from '../../../proto/node-settings.ts';
 import type { CommandContext } from '../command.ts';
 import { variableName } from '../serve/env-and-config-file.ts';
 import {
+  localNodeSettings,
   type NodeOptions,
-  nodeSettings,
   nodeVariables,
   type ServeSettings,
 } from '../serve/node-options.ts';
@@ -32,7 +32,7 @@ export function planNode(
   sqs = false,
 ): NodePlan {
   const env = nodeVariables(options, shellEnv);
-  const settings = nodeSettings(options, env, true);
+  const settings = localNodeSettings(options, env);
   const isDefault = options.listen.length === 0 && (env[variableName('listen')] ?? '') === '';
   const mqtt = isDefault || mqttPort !== undefined ? [localMqttAddress(0, mqttPort)] : [];
   const listen = [...(isDefault ? [] : settings.listen), ...mqtt, ...localSqsAddresses(0, sqs)];

@@ -3,6 +3,7 @@ import type { IssuedTokens } from '../../../auth/auth-interface.ts';
 import { withInstants } from '../bodies/timestamps.ts';
 import { routeDefiner } from '../define-route.ts';
 import { toListJson, toListQuery } from '../list-query.ts';
+import { isLocalRequest } from '../local-request.ts';
 import { restOrigin } from '../report-refusals.ts';
 import { bearerToken } from '../request-middleware.ts';
 
@@ -24,8 +25,10 @@ export const userRoutes = [
     responses: { 201: { description: 'Registered', schema: schemas.User } },
     errors: ['weak_password', 'registration_closed', 'user_exists', 'limit_reached'],
     options: smallBody,
-    handle: async ({ auth }, { identity, body }) =>
-      withInstants(await auth.register(body.username, body.password, identity ?? undefined)),
+    async handle({ auth }, { identity, body: { username, password }, raw }) {
+      const caller = { isLocal: isLocalRequest(raw) };
+      return withInstants(await auth.register(username, password, identity ?? undefined, caller));
+    },
   }),
 
   route('POST /v1/imported-users', 'importUser', {

@@ -143,7 +143,9 @@ export class ServedNode {
       ...this.environment,
       CHASQUI_NODE_CLUSTER_SECRET: secret,
     };
-    args.push(...addressArgs, ...options, ...this.ownOptions);
+    // The previous release refuses this option, and its --insecure covers peers too.
+    const peers = options.includes('--insecure') && !this.release ? ['--insecure-peers'] : [];
+    args.push(...addressArgs, ...options, ...peers, ...this.ownOptions);
     const child = spawn(first!, args, { stdio: ['ignore', output, output], env });
     closeSync(output);
     this.#child = child;

@@ -2,6 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { CommandError } from '../../command-error.ts';
 import { type NodeOptions, nodeOptions } from '../../serve/node-options.ts';
+import { serveArguments } from '../serve-arguments.ts';
 import { planCluster } from './plan-cluster.ts';
 
 const none = Object.fromEntries(
@@ -27,6 +28,12 @@ test('each node has a name, a directory and ports of its own, and a session for 
     [4, true, 'hush'],
   );
   assert.is(settings.cluster?.expectNodes, 3);
+});
+
+test('the process of each node lets only its own machine register', () => {
+  for (const settings of planCluster(3, none, home).drafts) {
+    assert.ok(serveArguments(settings).includes('--registration=local'));
+  }
 });
 
 test('there are never more replicas than nodes: with two both must have a message', () => {

@@ -5,9 +5,9 @@ import { usageError } from '../../command-error.ts';
 import { secretVariable } from '../../serve/cluster-options.ts';
 import { variableName } from '../../serve/env-and-config-file.ts';
 import {
+  localNodeSettings,
   type NodeOptions,
   nodeOptions,
-  nodeSettings,
   type ServeSettings,
   storeLocationOf,
 } from '../../serve/node-options.ts';
@@ -45,7 +45,7 @@ export const nodesMax = 7;
 /** The settings that `up --nodes` refuses, because it connects the nodes itself, on loopback. */
 const ofOneNode: readonly Key[] = [
   ...(['node', 'expectNodes', 'zone', 'standby'] as const),
-  ...(['peerListen', 'peerAdvertise', 'peerCa', 'peerCert', 'peerKey'] as const),
+  ...(['peerListen', 'peerAdvertise', 'peerCa', 'peerCert', 'peerKey', 'insecurePeers'] as const),
 ];
 
 /**
@@ -82,10 +82,10 @@ export function planCluster(
 
   const names = Array.from({ length: count }, (_, index) => `n${index + 1}`);
   const store = own('store');
-  const { data, tls } = nodeSettings({ ...typed, coordinator: 'standalone:' }, known, true);
+  const { data, tls } = localNodeSettings({ ...typed, coordinator: 'standalone:' }, known);
   const addresses = planAddresses(count, { ...typed, tls, mqttPort, sqs });
   const settings: ClusterPlan['settings'] = (node, coordinator, secret) =>
-    nodeSettings(
+    localNodeSettings(
       {
         ...typed,
         ...addresses[names.indexOf(node)],
@@ -98,7 +98,6 @@ export function planCluster(
         clusterSecretFile: 'file' in secret ? secret.file : undefined,
       },
       'value' in secret ? { ...known, [secretVariable]: secret.value } : known,
-      true,
     );
 
   const coordinator = own('coordinator');

@@ -30,12 +30,21 @@ groups:
           summary: 'Prometheus has no target in the job chasqui, so no other alert can fire.'
           causes: none, because only Prometheus knows its targets
           runbook: docs/troubleshooting.md#prometheus-sees-too-little
+      - alert: ChasquiScrapeHasNoToken
+        # A token that has expired or was revoked fails the scrape instead, and fires ChasquiNodeDoesNotServe.
+        expr: chasqui_scrape_has_token == 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: 'Prometheus scrapes {{ $labels.instance }} without a token, so many alerts cannot fire, and none names a queue.'
+          causes: none, because it is about the token of Prometheus
+          runbook: docs/troubleshooting.md#prometheus-sees-too-little
       - alert: ChasquiQueuesAreHidden
         expr: sum(chasqui_queue_messages{kind="private"}) > 0 or sum(chasqui_queue_consumers{kind="private"}) > 0
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: 'Prometheus may not see some private queues that are in use, so alerts cannot name them. Its token is missing or too narrow.'
+          summary: 'Prometheus may not see some queues that are in use, so alerts cannot name them. Its token is missing or too narrow.'
           causes: none, because it is about the token of Prometheus
           runbook: docs/troubleshooting.md#prometheus-sees-too-little
       - alert: ChasquiLinkIsBroken

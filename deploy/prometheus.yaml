@@ -10,7 +10,7 @@ scrape_configs:
   - job_name: chasqui
     scheme: https
     tls_config: { ca_file: ../certs/ca.pem }
-    # Without a token, no alert fires for a private queue. docs/production.md#alerts shows how to create it.
+    # Without a token, a node shows only sums. docs/production.md#alerts shows how to create it.
     authorization: { credentials_file: ../prometheus.token }
     # Optional: adds queues by name, besides the busiest:
     # params: { match: ['^billing'] }

@@ -6,19 +6,22 @@ import * as assert from 'uvu/assert';
 import { connect } from '../../tui/client/client.ts';
 import { makeDevCertificates } from '../admin/dev-certificates.ts';
 import { startNode } from '../main.ts';
+import { metricsPage } from '../test/rig/http/metrics-page.ts';
 import { withTemporaryDirectory } from '../test/rig/temporary-directory.ts';
+import { registerUser } from '../test/rig/test-users.ts';
 import { testNodeSettings, withNode } from '../test/rig/with-node.ts';
 
 const dayMs = 24 * 3_600_000;
 const webhookSecret = `whsec_${Buffer.alloc(32, 1).toString('base64')}`;
 
-/** Reads the series of an expiry metric without a token, as a map from the use to the end in ms. */
+/** Reads the series of an expiry metric, as a map from the use to the end in ms. */
 async function endsOf(
-  address: string,
+  caller: { readonly address: string; readonly token: string },
   kind: 'certificate' | 'token',
 ): Promise<Record<string, number>> {
-  const page = await (await fetch(`${address}/metrics`)).text();
-  assert.not.match(page, /secret-/);
+  assert.not.match(await metricsPage({ address: caller.address }), /secret-|expir(?:y|ing)/);
+  const page = await metricsPage(caller);
+  assert.not.match(page, 'secret-token');
   const series = page.matchAll(
     new RegExp(`^chasqui_${kind}_expiry_time_seconds{use="(.+)"} (\\d+)$`, 'gm'),
   );
@@ -55,7 +58,9 @@ test('each certificate file shows its earliest end, a near end is an event, and 
       testNodeSettings(data, { listen, tls: old, mqttClientCa: renewed.deviceCa }),
     );
     try {
-      const ends = () => endsOf(node.addresses[0]!, 'certificate');
+      const address = node.addresses[0]!;
+      const token = await registerUser(address);
+      const ends = () => endsOf({ address, token }, 'certificate');
       const authorities = { 'tls-ca': endOf(old.ca), 'mqtt-client-ca': endOf(old.deviceCa) };
       assert.equal(await ends(), { 'tls-cert': oldEnd, ...authorities });
       for (const part of ['cert', 'key'] as const) {
@@ -84,7 +89,7 @@ test('the token of a webhook, a schedule and --dead-to shows its end without any
     });
     await user.queues.create({ name: 'secret-a', private: true, webhook: address, webhookSecret });
     await user.queues.create({ name: 'secret-b', private: true });
-    assert.equal(await endsOf(address, 'token'), {});
+    assert.equal(await endsOf({ address, token: login }, 'token'), {});
     await using program = await connect({ nodes: address, token });
     await program.queues.update('secret-a', { webhook: `${address}/other`, deadTo: 'secret-b' });
     await program.schedules.create('secret-c', {
@@ -93,7 +98,7 @@ test('the token of a webhook, a schedule and --dead-to shows its end without any
       message: { payload: 1 },
     });
     const end = new Date(expiresAt).getTime();
-    assert.equal(await endsOf(address, 'token'), {
+    assert.equal(await endsOf({ address, token: login }, 'token'), {
       webhook: end,
       dead_to: end,
       schedule: end,

@@ -5,19 +5,29 @@ export interface MetricDefinition {
   readonly labels?: readonly string[];
   /** The upper bounds of a histogram's buckets. */
   readonly buckets?: readonly number[];
+  /**
+   * Only a scrape with a token gets the metric. Set it unless the metric is a sum or a state of the
+   * whole node that names nothing, and is the same whether or not a certain user exists.
+   */
+  readonly needsToken?: true;
 }
 
 /**
  * The metrics of a whole node. Each node counts only the partitions that it leads, so the sum over
- * all nodes covers the cluster. Labels contain no queue or user names, because reading them needs
- * no token.
+ * all nodes covers the cluster. Labels contain no queue or user names, because every token may read
+ * them.
  */
 export const nodeMetricTable = {
   chasqui_ready: { type: 'gauge', help: '1 while the node is ready.' },
+  chasqui_scrape_has_token: {
+    type: 'gauge',
+    help: '1 if this scrape sent a token. With 0, it lacks the metrics that need one, and the names of queues.',
+  },
   chasqui_node_info: {
     type: 'gauge',
     help: "Always 1. The label node is this node's name, so a query can find a node's instance.",
     labels: ['node'],
+    needsToken: true,
   },
   chasqui_coordinator_reachable: {
     type: 'gauge',
@@ -36,11 +46,13 @@ export const nodeMetricTable = {
     type: 'gauge',
     help: '1 for each node that chasqui why calls unhealthy. The label problem is store_hung, store_slow, node_pauses, link_flaps, clock_wrong or clocks_differ, and peer names the other nodes of link_flaps and clocks_differ. Each node reports the whole cluster.',
     labels: ['node', 'problem', 'peer'],
+    needsToken: true,
   },
   chasqui_broker_trouble: {
     type: 'gauge',
     help: '1 for each cause that chasqui why finds in the broker or in MQTT clients, such as node_down. The label node is empty if no node is the cause. Each node reports the whole cluster, as of its last survey.',
     labels: ['cause', 'node'],
+    needsToken: true,
   },
   chasqui_examiner_survey_age_seconds: {
     type: 'gauge',
@@ -68,6 +80,7 @@ export const nodeMetricTable = {
     type: 'gauge',
     help: 'Users with a full byte quota, by its largest part: messages, dead, retention, retained or sessions. Each node counts the whole cluster.',
     labels: ['stored'],
+    needsToken: true,
   },
   chasqui_messages: {
     type: 'gauge',
@@ -222,20 +235,25 @@ export const nodeMetricTable = {
     type: 'gauge',
     help: "Earliest certificate expiry in each file that the node uses, in Unix seconds. The label use names the file's option: tls-cert, tls-ca, mqtt-client-ca, peer-cert or peer-ca.",
     labels: ['use'],
+    needsToken: true,
   },
   chasqui_token_expiry_time_seconds: {
     type: 'gauge',
     help: 'Earliest expiry of a token in use, in Unix seconds; 0 if one was revoked. The label use is webhook, schedule, dead_to or client. Client tokens count if their lifetime exceeds a day, and this node saw them in the last 8 days.',
     labels: ['use'],
+    needsToken: true,
   },
   chasqui_tokens_expiring: {
     type: 'gauge',
     help: 'The tokens of chasqui_token_expiry_time_seconds that have ended, or end soon: within 30 days, within 7 days if their lifetime is under 60 days, or within a day if it is under 14 days.',
     labels: ['use'],
+    needsToken: true,
   },
   chasqui_log_lines_dropped_total: {
     type: 'counter',
     help: 'Log lines dropped because they could not be written.',
+    // Wrong passwords cause an event, and so a line, only for a user who exists.
+    needsToken: true,
   },
   chasqui_event_loop_delay_seconds: {
     type: 'gauge',

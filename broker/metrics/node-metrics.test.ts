@@ -1,9 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { metricsPage } from '../test/rig/http/metrics-page.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
 import { withNode } from '../test/rig/with-node.ts';
-import { nodeMetricTable, queueMetricTable } from './metric-table.ts';
+import { type MetricDefinition, nodeMetricTable, queueMetricTable } from './metric-table.ts';
 
 /** Reads the metrics into a map from the name with its labels to the value. */
 async function scrape(address: string): Promise<Map<string, number>> {
@@ -20,7 +21,7 @@ async function scrape(address: string): Promise<Map<string, number>> {
   );
 }
 
-test('a node counts accepted, acked and dead messages, and hides the name of a private queue', () =>
+test('a node counts accepted, acked and dead messages, and shows these sums without a token', () =>
   withNode({}, async ({ address, token }) => {
     const call = async (
       method: string,
@@ -32,7 +33,7 @@ test('a node counts accepted, acked and dead messages, and hides the name of a p
         await fetch(`${address}/v1/queues${path}`, { method, headers, body: JSON.stringify(body) })
       ).json() as never;
     };
-    await call('POST', '', { name: 'secret-orders', private: true });
+    await call('POST', '', { name: 'secret-orders' });
     await call('POST', '/secret-orders/messages', {
       messages: [1, 2, 3, 4].map((payload) => ({ payload })),
     });
@@ -50,7 +51,6 @@ test('a node counts accepted, acked and dead messages, and hides the name of a p
     const found = await scrape(address);
     const shown = {
       chasqui_ready: 1,
-      'chasqui_node_info{node="node1"}': 1,
       chasqui_messages_accepted_total: 4,
       chasqui_messages_delivered_total: 3,
       chasqui_messages_redelivered_total: 0,
@@ -90,6 +90,30 @@ test('a node counts accepted, acked and dead messages, and hides the name of a p
     await waitUntil('a delay was measured', async () => (await scrape(address)).has(delay));
     assert.not([...found.keys()].some((name) => name.includes('secret')));
   }));
+
+test('each of several scrapes at once says whether it had a token, and only then names the node', () =>
+  withNode({}, async ({ address, token }) => {
+    const callers = [{ address }, { address, token }, { address }];
+    const pages = await Promise.all(callers.map((caller) => metricsPage(caller)));
+    assert.equal(
+      pages.map((page) => page.match(/^chasqui_(?:scrape_has_token|node_info).*/gm)),
+      [
+        ['chasqui_scrape_has_token 0'],
+        ['chasqui_scrape_has_token 1', 'chasqui_node_info{node="node1"} 1'],
+        ['chasqui_scrape_has_token 0'],
+      ],
+    );
+  }));
+
+test('the labels of a metric that needs no token have only values that the code lists', () => {
+  const listed = 'state role lack outcome reason kind method route status code direction quantile';
+  const others = Object.entries<MetricDefinition>(nodeMetricTable).filter(
+    ([, { needsToken, labels = [] }]) =>
+      !needsToken && labels.some((label) => !listed.split(' ').includes(label)),
+  );
+  // Its causes are those of dropped messages, and not those of `chasqui why`.
+  assert.equal(Object.keys(Object.fromEntries(others)), ['chasqui_mqtt_messages_dropped_total']);
+});
 
 test('the dashboard and the alerts use only metrics that exist', () => {
   const known = new Set(Object.keys({ ...nodeMetricTable, ...queueMetricTable }));

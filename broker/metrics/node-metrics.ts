@@ -26,8 +26,15 @@ type Table = Readonly<Record<string, MetricDefinition>>;
 type MetricOfType = { counter: Counter; gauge: Gauge; histogram: Histogram };
 type Metrics<T extends Table> = { readonly [Name in keyof T]: MetricOfType[T[Name]['type']] };
 
-/** Creates and registers the metrics that a table describes. */
-function createMetrics<T extends Table>(table: T, registry: Prometheus.Registry): Metrics<T> {
+/**
+ * Creates and registers the metrics that a table describes. `openRegistry` gets only those that
+ * need no token.
+ */
+function createMetrics<T extends Table>(
+  table: T,
+  registry: Prometheus.Registry,
+  openRegistry?: Prometheus.Registry,
+): Metrics<T> {
   const entries = Object.entries(table).map(([name, metric]) => {
     const { type, help, labels: labelNames = [] } = metric;
     const created =
@@ -39,6 +46,9 @@ function createMetrics<T extends Table>(table: T, registry: Prometheus.Registry)
       (created as Gauge).remove({});
     }
     registry.registerMetric(created as Counter);
+    if (!metric.needsToken) {
+      openRegistry?.registerMetric(created as Counter);
+    }
     return [name, created];
   });
   return Object.fromEntries(entries);
@@ -79,7 +89,8 @@ export class NodeMetrics {
    */
   health: HealthStats | undefined;
   readonly #registry = new MetricRegistry();
-  readonly #metrics = createMetrics(nodeMetricTable, this.#registry);
+  readonly #openRegistry = new MetricRegistry();
+  readonly #metrics = createMetrics(nodeMetricTable, this.#registry, this.#openRegistry);
   readonly #writeSeconds = this.#metrics.chasqui_journal_write_seconds.of();
   readonly #writeBytes = this.#metrics.chasqui_journal_write_bytes.of();
   readonly #stats: () => NodeStats;
@@ -98,6 +109,12 @@ export class NodeMetrics {
     this.#stats = stats;
     this.#queues = queues;
     this.#metrics.chasqui_node_info.set({ node }, 1);
+    this.#metrics.chasqui_scrape_has_token.set(1);
+
+    // Scrapes overlap, so those without a token have their own gauge of this name.
+    const { chasqui_scrape_has_token } = nodeMetricTable;
+    this.#openRegistry.removeSingleMetric('chasqui_scrape_has_token');
+    createMetrics({ chasqui_scrape_has_token }, this.#openRegistry).chasqui_scrape_has_token.set(0);
   }
 
   readonly journalWrote = (seconds: number, bytes: number): void => {
@@ -118,7 +135,7 @@ export class NodeMetrics {
     this.#metrics.chasqui_items_refused_total.inc({ code }, count);
   }
 
-  /** Renders all metrics in the Prometheus text format. */
+  /** Renders the metrics that the caller may see, in the Prometheus text format. */
   async page(
     query: QueueMetricsQuery = {},
   ): Promise<{ readonly contentType: string; readonly text: string }> {
@@ -136,10 +153,9 @@ export class NodeMetrics {
       this.#updateExaminer(this.examiner);
     }
     this.#updateProcess();
-    return {
-      contentType: this.#registry.contentType,
-      text: `${await this.#registry.metrics()}${queues}`,
-    };
+
+    const registry = query.caller === undefined ? this.#openRegistry : this.#registry;
+    return { contentType: registry.contentType, text: `${await registry.metrics()}${queues}` };
   }
 
   close(): void {

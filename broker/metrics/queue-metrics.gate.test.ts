@@ -1,5 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { metricsPage } from '../test/rig/http/metrics-page.ts';
+import { registerUser } from '../test/rig/test-users.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
 import { withNode } from '../test/rig/with-node.ts';
 import { queueMetricsText } from './node-metrics.ts';
@@ -34,15 +36,11 @@ const send = (caller: Caller, queue: string, count: number): Promise<ResponseBod
 
 /** The metrics of queues and subscriptions. */
 async function scrape(
-  address: string,
-  { query = '', authorization = '' } = {},
+  caller: { readonly address: string; readonly token?: string },
+  { query = '' } = {},
 ): Promise<Map<string, number>> {
-  const headers = authorization === '' ? {} : { authorization };
-  const response = await fetch(`${address}/metrics${query}`, { headers });
-  assert.is(response.status, 200);
-  const lines = (await response.text())
-    .split('\n')
-    .filter((line) => line.startsWith('chasqui_queue_'));
+  const page = await metricsPage(caller, query);
+  const lines = page.split('\n').filter((line) => line.startsWith('chasqui_queue_'));
   return new Map(
     lines.map((line) => [
       line.slice('chasqui_queue_'.length, line.lastIndexOf(' ')),
@@ -69,7 +67,7 @@ test('each queue and subscription has its depth by state, its consumers and what
     const [acked, dead] = (messages as unknown as { lease: string }[]).map(({ lease }) => lease);
     await call(node, '/queues/bills/settle', { ack: [acked], reject: [{ lease: dead }] });
 
-    const found = await scrape(node.address);
+    const found = await scrape(node);
     const expected = {
       'messages{kind="queue",name="bills",state="ready"}': 2,
       'messages{kind="queue",name="bills",state="leased"}': 1,
@@ -102,25 +100,36 @@ test('a queue that ignores its sends as duplicates is busy, and has their number
     await call(node, '/queues/bills/receive', { max: 1, waitMs: 0 });
     await send(node, 'other', 5);
 
-    const page = await (await fetch(`${node.address}/metrics`)).text();
+    const page = await metricsPage(node);
     assert.match(page, 'chasqui_queue_duplicates_ignored_total{kind="queue",name="bills"} 77');
     assert.match(page, 'chasqui_duplicates_ignored_total 80');
   }));
 
-test('private queues are named only for a token that may see them, and added up for others', () =>
+test('a queue is named only for a token that may see it, and added up for others', () =>
   withNode({}, async (node) => {
-    await call(node, '/queues', { name: 'open-one' });
-    for (const name of ['wages', 'bonuses']) {
-      await call(node, '/queues', { name, private: true });
+    const { address } = node;
+    for (const name of ['open-one', 'open-two', 'wages']) {
+      await call(node, '/queues', { name, private: name === 'wages' });
       await send(node, name, 2);
     }
-    const anyone = await scrape(node.address);
-    assert.equal(namesIn(anyone), ['open-one', 'private']);
-    assert.is(anyone.get('messages{kind="private",name="private",state="ready"}'), 4);
+    const narrow = await call(node, '/tokens', { name: 'n', pattern: 'open-one', rights: [] });
+    const seenBy = async (token?: string) => {
+      const found = await scrape({ address, ...(token && { token }) });
+      return [
+        ...namesIn(found),
+        found.get('messages{kind="private",name="private",state="ready"}'),
+      ];
+    };
 
-    const owner = await scrape(node.address, { authorization: `Bearer ${node.token}` });
-    assert.equal(namesIn(owner), ['bonuses', 'open-one', 'private', 'wages']);
-    assert.is(owner.get('messages{kind="private",name="private",state="ready"}'), 0);
+    assert.equal(await seenBy(), ['private', 6]);
+    assert.equal(await seenBy(narrow.token), ['open-one', 'private', 4]);
+    const bob = await registerUser(address, 'bob');
+    assert.equal(await seenBy(bob), ['open-one', 'open-two', 'private', 2]);
+    assert.equal(await seenBy(node.token), ['open-one', 'open-two', 'private', 'wages', 0]);
+
+    const byName = await fetch(`${address}/metrics?match=open`);
+    assert.is(byName.status, 401);
+    assert.match(await byName.text(), 'The parameter match needs a token');
   }));
 
 test('a survey puts the trouble of queues into the metrics', () =>
@@ -131,13 +140,14 @@ test('a survey puts the trouble of queues into the metrics', () =>
     const idle = 'late{kind="queue",name="idle"}';
     const trouble = 'trouble{kind="queue",name="bills",cause="no_consumers"}';
     await waitUntil('the survey has run', async () => {
-      const found = await scrape(node.address);
+      const found = await scrape(node);
       return found.get(trouble) === 1 && found.get(idle) === 0;
     });
 
-    const page = await (await fetch(`${node.address}/metrics`)).text();
+    const page = await metricsPage(node);
     assert.match(page, 'chasqui_queue_late{kind="queue",name="bills"} 1');
     assert.match(page, 'chasqui_examiner_failures_total 0');
+    assert.not.match(await metricsPage({ address: node.address }), /bills|"idle"/);
   }));
 
 test('an invalid token is refused, and a password for a proxy is ignored', () =>
@@ -146,7 +156,8 @@ test('an invalid token is refused, and a password for a proxy is ignored', () =>
       headers: { authorization: 'Bearer nonsense' },
     });
     assert.is(response.status, 401);
-    assert.ok((await scrape(address, { authorization: 'Basic bTpt' })).size > 0);
+    const basic = await fetch(`${address}/metrics`, { headers: { authorization: 'Basic bTpt' } });
+    assert.match(await basic.text(), 'chasqui_scrape_has_token 0');
   }));
 
 test('beyond the busiest queues, only unconsumed and wanted ones have metrics', () =>
@@ -159,8 +170,8 @@ test('beyond the busiest queues, only unconsumed and wanted ones have metrics', 
     const { messages } = await call(node, '/queues/busy/receive', { max: 50, waitMs: 0 });
     const ack = (messages as unknown as { lease: string }[]).map(({ lease }) => lease);
     await call(node, '/queues/busy/settle', { ack });
-    assert.equal(namesIn(await scrape(node.address)), ['busy', 'private', 'unconsumed']);
-    const found = await scrape(node.address, { query: '?match=^want' });
+    assert.equal(namesIn(await scrape(node)), ['busy', 'private', 'unconsumed']);
+    const found = await scrape(node, { query: '?match=^want' });
     assert.equal(namesIn(found), ['busy', 'private', 'unconsumed', 'wanted']);
     assert.is((await fetch(`${node.address}/metrics?match=(a%2B)%2B`)).status, 400);
   }));
@@ -169,7 +180,7 @@ test('with a limit of 0 no queue has metrics', () =>
   withNode({ queueMetrics: 0 }, async (node) => {
     await call(node, '/queues', { name: 'bills' });
     await send(node, 'bills', 1);
-    assert.is((await scrape(node.address, { query: '?match=bills' })).size, 0);
+    assert.is((await scrape(node, { query: '?match=bills' })).size, 0);
   }));
 
 test('quotes, backslashes and line ends in a name are escaped', async () => {
@@ -198,11 +209,8 @@ test('retrying and postponed messages have their own metrics, which leave out de
     await call(node, '/queues/bills/postpone', { search: 'flood' });
     await call(node, '/queues/bills/messages', { messages: [{ payload: 'flood' }] });
     const postponed = 'messages_postponed{kind="queue",name="bills"}';
-    await waitUntil(
-      'the flood waits',
-      async () => (await scrape(node.address)).get(postponed) === 1,
-    );
-    const found = await scrape(node.address);
+    await waitUntil('the flood waits', async () => (await scrape(node)).get(postponed) === 1);
+    const found = await scrape(node);
     assert.is(found.get('messages_retrying{kind="queue",name="bills"}'), 1);
     assert.is(found.get('messages{kind="queue",name="bills",state="scheduled"}'), 3);
   }));

@@ -61,18 +61,6 @@ test("behind the proxies of the manual, one client's wrong passwords lock out no
     }
   }));
 
-test('the proxies of the manual refuse each spelling of /metrics that a node serves', () =>
-  withNode({}, async ({ address }) => {
-    const paths = ['/metrics', '/metrics?match=a', '/%6detrics'];
-    const statusesAt = (url: string) =>
-      Promise.all(paths.map(async (path) => (await fetch(url + path)).status));
-    assert.equal(await statusesAt(address), [200, 200, 200]);
-
-    for (const program of proxiesOfTheManual(address)) {
-      assert.equal(await withReverseProxy(program, statusesAt), [403, 403, 403]);
-    }
-  }));
-
 /**
  * Sends and works off messages one by one. Returns the number of REST requests that the client
  * made.

@@ -11,6 +11,7 @@ import {
   toListenError,
 } from '../address-and-tls-setup.ts';
 import type { ListenerContext } from '../listener.ts';
+import { hideAddresses } from './hide-addresses.ts';
 
 /** How long a closed page still responds on its open connections. */
 const lastResponsesMs = 1_000;
@@ -37,17 +38,23 @@ export async function openStartupPage(
     // Clients try another node after this code.
     const code = 'shutting_down';
     const { status, sentence: title } = errorCatalogue[code];
+    // The node cannot check a token yet, so every caller is a stranger.
+    const shownReason = hideAddresses(reason());
     if (path === '/healthz') {
       send(200, 'application/json', { status: 'ok' });
     } else if (path === '/readyz') {
-      send(status, 'application/json', { status: 'unavailable', reason: reason(), waiting: true });
+      send(status, 'application/json', {
+        status: 'unavailable',
+        reason: shownReason,
+        waiting: true,
+      });
     } else {
       send(status, 'application/problem+json', {
         type: 'about:blank',
         title,
         status,
         code,
-        detail: reason(),
+        detail: shownReason,
       });
     }
   };

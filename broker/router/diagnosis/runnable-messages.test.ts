@@ -87,7 +87,7 @@ test('a quiet queue with runnable messages gets metrics beside the busiest one',
     await buildsOf(rig, 'queue', 'busy').send(1_000);
     await q.pass(2_000);
 
-    const names = (await queueStats(rig.runtime, 1, {})).map(({ name }) => name);
+    const names = (await queueStats(rig.runtime, 1, { caller: ann })).map(({ name }) => name);
     assert.equal(names, ['busy', 'q', 'private']);
   }));
 

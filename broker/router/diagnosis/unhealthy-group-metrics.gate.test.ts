@@ -163,7 +163,7 @@ test('one survey finds all late queues, and those beyond the limit share a name'
     }
     await q.pass(65_000);
 
-    const late = rig.router.examiner.queueTrouble([]).filter(({ isLate }) => isLate);
+    const late = rig.router.examiner.queueTrouble([], ann).filter(({ isLate }) => isLate);
     assert.equal([late.length, late.at(-1)!.name], [troubledNamedMax + 1, 'other']);
   }));
 

@@ -92,8 +92,10 @@ export const drain = (builds: Builds): Promise<void> => builds.work(10, undefine
 
 /** The metrics of the first queue or subscription, with its trouble at the last survey. */
 export async function metricsOf({ runtime, router }: Pick<RuntimeRig, 'runtime' | 'router'>) {
-  const listed = await queueStats(runtime, 10, {});
-  const trouble = router.examiner.queueTrouble(listed).find(({ name }) => name === listed[0]!.name);
+  const listed = await queueStats(runtime, 10, { caller: ann });
+  const trouble = router.examiner
+    .queueTrouble(listed, ann)
+    .find(({ name }) => name === listed[0]!.name);
   return { ...listed[0]!, isLate: trouble?.isLate, causes: trouble?.causes };
 }
 

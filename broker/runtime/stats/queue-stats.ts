@@ -169,13 +169,12 @@ interface Load {
   retrying: number;
 }
 
-const anyone: Actor = { user: '', admin: false };
-
 /** Returns a predicate for whether the metrics may name a group to this caller. */
-export function visibilityPredicate(catalog: Parameters<typeof isVisibleTo>[0], caller = anyone) {
-  const isOpen = isVisibleTo(catalog, anyone);
-  const isShown = isVisibleTo(catalog, caller);
-  return (record: GroupRecord) => isOpen(record) || isShown(record);
+export function visibilityPredicate(
+  catalog: Parameters<typeof isVisibleTo>[0],
+  caller: Actor | undefined,
+): (record: GroupRecord) => boolean {
+  return caller === undefined ? () => false : isVisibleTo(catalog, caller);
 }
 
 /**

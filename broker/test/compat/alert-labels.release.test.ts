@@ -94,7 +94,7 @@ async function withPages(
   }
 
   const urls = instances.map((instance) => `http://${instance}`);
-  await withPrometheus(urls, (ask, dropTargets) => body(ask, instances, dropTargets));
+  await withPrometheus({ nodes: urls }, (ask, dropTargets) => body(ask, instances, dropTargets));
 }
 
 test('every alert of a release still has its labels', async () => {

@@ -28,7 +28,7 @@ const options = /^ {4}prometheus (.+)$/m.exec(readFileSync(page, 'utf8'))![1]!.s
 
 /** Commands that make the queue `late` late, and let the queue `failing` fail. */
 const incidents = [
-  'chasqui queue create late --late-after 1s',
+  'chasqui queue create late --private yes --late-after 1s',
   'chasqui queue send late 1',
   'chasqui queue create failing --retry-delay 1h',
   'chasqui queue send failing 1',
@@ -130,7 +130,11 @@ test('an alert fires if the token is missing, empty, too narrow or revoked, or e
       await untilFiring(ask, ['ChasquiNodeDoesNotServe']);
 
       writeFileSync(join(directory, 'prometheus.token'), '');
-      await untilFiring(ask, ['ChasquiQueueFailing private', ...hiddenAlerts]);
+      await untilFiring(ask, [
+        'ChasquiQueueFailing private',
+        ...hiddenAlerts,
+        'ChasquiScrapeHasNoToken',
+      ]);
 
       rmSync(join(directory, 'prometheus.token'));
       await untilFiring(ask, ['ChasquiNodeDoesNotServe']);
@@ -145,7 +149,7 @@ test('an alert fires if the token is missing, empty, too narrow or revoked, or e
 
 test("the scrape job for Kubernetes reads each node's pod once, under the pod's name", () =>
   withScene(async ({ directory, port }) => {
-    await runInShell(directory, [checklist[0]!, ...readmeCommands(port).alerts, ...incidents]);
+    await runInShell(directory, [...readmeCommands(port).alerts, ...incidents]);
     const { metadata, spec } = readManifest('cluster.yaml')[1].spec.template;
     // Service discovery reports each port of a pod with these labels.
     const discovered = spec.containers[0].ports.map(({ name }: Loose) => ({

@@ -125,7 +125,7 @@ async function expectComplaints(scene: Scene, ask: AskPrometheus): Promise<void>
 }
 
 export function checkHealthyBroker(scene: Scene): Promise<void> {
-  return withPrometheus(scene.access.nodes, async (ask) => {
+  return withPrometheus(scene.access, async (ask) => {
     {
       await using load = new Load();
       await load.start(scene);

@@ -42,13 +42,13 @@ test('no healthy control makes an alert even pending, and each fires its alert w
     );
     metrics.examiner = router.examiner;
     await using server = createServer(async (_, response) =>
-      response.end((await metrics.page()).text),
+      response.end((await metrics.page({ caller: { user: 'root', admin: true } })).text),
     );
     await once(server.listen(0, '127.0.0.1'), 'listening');
     const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 
     const run = await startControls(rig);
-    await withPrometheus([url], async (ask) => {
+    await withPrometheus({ nodes: [url] }, async (ask) => {
       await run('healthy', async (second) => {
         if (second % 30 === 0) {
           await once(server, 'request');
@@ -90,7 +90,7 @@ test('every late queue fires its alert on a node that is stopped for 2 s in ever
     // The times are a tenth of the real ones, so an alert must outlast three stops.
     const rules = hurriedRules(30_000, 6_000);
     const endStops = repeat(2_000, stop, 10_000);
-    await withPrometheus([node.address], check, rules).finally(endStops);
+    await withPrometheus(scene.access, check, rules).finally(endStops);
   }));
 
 test.run();

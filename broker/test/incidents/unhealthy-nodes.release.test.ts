@@ -148,7 +148,7 @@ async function expectOnHome(
 /** Fails unless the alert fires, and no other one that names a node or a queue. */
 function expectAlert({ access }: Scene, labels: Readonly<Record<string, string>>): Promise<void> {
   const effects = 'ChasquiLacksCopies|ChasquiDiskFillsUp';
-  return withPrometheus(access.nodes.slice(0, 1), async (ask) => {
+  return withPrometheus({ ...access, nodes: access.nodes.slice(0, 1) }, async (ask) => {
     const firing = async () => {
       const alerts = await ask(
         `sum without (alertstate, severity) (ALERTS{alertstate="firing", alertname!~"${effects}"})`,

@@ -404,7 +404,7 @@ scenario('the gauge has the causes of devices while they last, and names nobody'
     await node.router.examiner.settled();
     aheadMs += ms;
     await node.router.examiner.settled();
-    const text = await (await fetch(`${node.url('http')}/metrics`)).text();
+    const text = await node.metrics();
     return text.match(/^chasqui_broker_trouble.*dropped.*/gm);
   };
   await node.call('POST', '/topics', { name: 'vault', private: true });

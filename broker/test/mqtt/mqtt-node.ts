@@ -4,6 +4,7 @@ import type { StorageAdapter } from '../../../storage-adapters/storage-adapter.t
 import { type NodeSettings, type RunningNode, startNode } from '../../main.ts';
 import type { NodeRouter } from '../../router/node-router.ts';
 import { SharedServer } from '../rig/databases/shared-server.ts';
+import { metricsPage } from '../rig/http/metrics-page.ts';
 import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { adminToken, registerUser } from '../rig/test-users.ts';
 import { testNodeSettings } from '../rig/with-node.ts';
@@ -66,6 +67,11 @@ export class MqttNode {
       throw new Error(`${method} ${path}: ${text}`);
     }
     return text && JSON.parse(text);
+  }
+
+  /** Reads all metrics as an admin. */
+  metrics(): Promise<string> {
+    return metricsPage({ address: this.url('http'), token: this.#adminToken });
   }
 
   /** Reads the series `chasqui_mqtt_<name>`. */

@@ -180,7 +180,7 @@ test('wills pass a full quota only up to a limit, which begins again when the qu
 
 test('a metric counts the full quotas by what fills them', () =>
   withFullQuota({}, async (node) => {
-    const page = await (await fetch(`${node.url('http')}/metrics`)).text();
+    const page = await node.metrics();
     assert.match(
       page,
       /chasqui_quotas_full{stored="dead"} 0\nchasqui_quotas_full{stored="retention"} 1\n/,

@@ -8,6 +8,7 @@ import { trackedMax } from '../../router/diagnosis/client-symptom-tracker.ts';
 import type { NodeRouter } from '../../router/node-router.ts';
 import { machineClock } from '../../runtime/time/clock.ts';
 import { numbers } from '../mqtt/mqtt-node.ts';
+import { metricsPage } from '../rig/http/metrics-page.ts';
 import { requestWithRetries } from '../rig/http/request-with-retries.ts';
 import { openSocket } from '../rig/network/open-socket.ts';
 import { registerUser, userToken } from '../rig/test-users.ts';
@@ -123,6 +124,33 @@ scenario('a worker without its grant is a warning, until the grant is back', asy
   await scene.grant();
   assert.equal(await scene.warnings(), []);
 });
+
+scenario(
+  'wrong passwords change the open metrics alike for a user and an unknown name',
+  async (scene) => {
+    const { address, token } = scene.rig.node;
+    const measured = /^#|^process_|_seconds(?:_bucket|_sum)?[ {]|^chasqui_(?:storage|journal)_/;
+    const read = async () => {
+      const lines = (await metricsPage({ address })).trim().split('\n');
+      const series = lines.filter((line) => line !== '' && !measured.test(line));
+      return new Map(series.map((line) => line.split(/ (?=\S+$)/) as [string, string]));
+    };
+    const changesBy = async (name: string) => {
+      const before = await read();
+      await keepTrying(() => scene.logIn(name), 4, 20_000);
+      await scene.router.examiner.settled();
+      await keepTrying(() => scene.router.examiner.settled(), 1, 20_000);
+      return [...(await read())]
+        .map(([series, value]) => `${series} ${Number(value) - Number(before.get(series) ?? 0)}`)
+        .filter((line) => !line.endsWith(' 0') && !line.includes('/metrics'));
+    };
+
+    const ofUnknown = await changesBy('nobody');
+    assert.ok(ofUnknown.includes('chasqui_http_refusals_total{code="invalid_credentials"} 4'));
+    assert.equal(await changesBy('ana'), ofUnknown);
+    assert.match(await metricsPage({ address, token }), 'cause="program_logins_fail"');
+  },
+);
 
 scenario("a queue's owner learns the user and the permission, and nothing else", async (scene) => {
   const { address } = scene.rig.node;

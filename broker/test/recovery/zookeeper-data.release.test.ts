@@ -2,12 +2,12 @@ import * as assert from 'uvu/assert';
 import { zookeeperPackages } from '../rig/cluster/with-zookeeper.ts';
 import { isFullMatrix } from '../rig/full-matrix.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
+import { waitUntil } from '../rig/wait-until.ts';
 import { type Operator, withOperator } from './with-operator.ts';
 
 const test = testUnless(missingPackage(...zookeeperPackages));
 
-const noCluster =
-  /ZooKeeper has no cluster at zookeeper:\/\/\S+\/chasqui, and this store is a member/;
+const noCluster = /ZooKeeper has no cluster at \[hidden\], and this store is a member/;
 
 for (const count of isFullMatrix ? [3, 4] : [4]) {
   test(`${count} nodes keep every confirmed message when ZooKeeper is emptied, or its path is mistyped or changed`, () =>
@@ -54,13 +54,10 @@ async function mistypedPath(operator: Operator): Promise<void> {
   const typo = operator.ensemble.url('/chasqi');
   await operator.stop(['n1']);
   await operator.send(2);
-  const reason = await (await operator.launch('n1', '--coordinator', typo)).waits(
-    /no cluster at \S+\/chasqi,/,
-  );
-  assert.match(
-    reason,
-    `which it joined at ${operator.ensemble.url('/chasqui')}. Correct --coordinator`,
-  );
+  const node = await operator.launch('n1', '--coordinator', typo);
+  const reason = await node.waits(/which it joined at \[hidden\]. Correct --coordinator/);
+  const logged = `no cluster at ${typo}, and this store is a member of one, which it joined at ${operator.ensemble.url('/chasqui')}.`;
+  await waitUntil('the log has both addresses', () => node.output.includes(logged));
   await expectRefusal(operator, 'n1');
   const [status] = (await operator.chasqui('cluster', 'status', ...asUser(operator, 'n2'))).rows;
   assert.equal([status.nodes[0].stopped, status.nodes[0].waiting], [false, reason]);
@@ -109,7 +106,7 @@ async function moveToAnotherPath(operator: Operator): Promise<void> {
     await operator.launch(name);
   }
   for (const node of operator.nodes.values()) {
-    await node.waits(/no cluster at \S+\/moved/);
+    await node.waits(noCluster);
   }
   await follow('recover');
   await operator.ready();

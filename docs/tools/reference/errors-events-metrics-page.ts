@@ -47,11 +47,11 @@ function eventsSection(): string {
 }
 
 const rowsOf = (metrics: Readonly<Record<string, MetricDefinition>>): string[][] =>
-  Object.entries(metrics).map(([name, { type, labels = [], help }]) => [
+  Object.entries(metrics).map(([name, { type, labels = [], help, needsToken }]) => [
     code(name),
     type,
     labels.join(', '),
-    prose(help),
+    prose(needsToken ? `${help} Needs a token.` : help),
   ]);
 
 const headings = ['name', 'kind', 'labels', 'what it is'];
@@ -62,7 +62,7 @@ function metricsSection(): string {
     'Each node serves these Prometheus metrics at `/metrics`. A node counts only the messages of the partitions that it leads. For the cluster total, add up all nodes. [grafana.json](../deploy/grafana.json) is a dashboard, and [alerts.yaml](../deploy/alerts.yaml) has alert rules.',
     table(headings, rowsOf(nodeMetricTable)),
     '### Metrics of queues and subscriptions',
-    'The label `kind` is `queue` or `subscription`. A private queue appears under its own name only if the scrape sends a token that may see it. All other private queues are added up under the name `private`.',
+    'The label `kind` is `queue` or `subscription`. A queue appears under its own name only if the scrape sends a token that may see it. All other queues are added up under the name `private`.',
     'A node shows the busiest queues and subscriptions, as many as `--queue-metrics` allows. It adds up to 500 more that have ready messages and no consumers, and up to 500 whose backlog may be late. It also adds up to 500 whose name matches the parameter `match`, as in `/metrics?match=^billing`.',
     table(headings, rowsOf(queueMetricTable)),
   );

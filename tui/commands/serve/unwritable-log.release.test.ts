@@ -12,8 +12,10 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
+import { metricsPage } from '../../../broker/test/rig/http/metrics-page.ts';
 import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-directory.ts';
 import { testUnless } from '../../../broker/test/rig/test-unless.ts';
+import { adminToken } from '../../../broker/test/rig/test-users.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 
 const test = testUnless(process.platform === 'linux' ? undefined : 'needs /dev/full');
@@ -57,6 +59,7 @@ async function withNodeOn(
     data,
     '--config',
     'none',
+    ...(verb === 'serve' ? ['--local-admin'] : []),
     ...listen,
   ];
   const env = { ...process.env, CHASQUI_CONFIG_DIR: data };
@@ -75,11 +78,10 @@ async function withNodeOn(
       );
     }
     const { address } = JSON.parse(readFileSync(join(data, 'node.json'), 'utf8'));
+    const token = await adminToken(address, data);
     const dropped = async () =>
       Number(
-        /^chasqui_log_lines_dropped_total (\d+)/m.exec(
-          await (await fetch(`${address}/metrics`)).text(),
-        )![1],
+        /^chasqui_log_lines_dropped_total (\d+)/m.exec(await metricsPage({ address, token }))![1],
       );
     const flood = async () => {
       const before = await dropped();

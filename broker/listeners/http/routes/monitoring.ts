@@ -2,7 +2,9 @@ import type { FastifyInstance } from 'fastify';
 import { Type } from 'typebox';
 import { Health } from '../../../../proto/http/cluster.ts';
 import { exactObject, ListQuery } from '../../../../proto/http/common-schemas.ts';
+import { BrokerError } from '../../../core/broker-error.ts';
 import { routeDefiner } from '../define-route.ts';
+import { hideAddresses } from '../hide-addresses.ts';
 import { checkMatch } from '../list-query.ts';
 
 const route = routeDefiner('operations');
@@ -25,7 +27,7 @@ export const monitoringRoutes = [
     summary: 'Check that the node is ready',
     responses: {
       200: { description: 'The check passed', schema: Health },
-      503: { description: 'Not ready; `reason` says why', schema: Health },
+      503: { description: 'Not ready; `reason` says why, without addresses', schema: Health },
     },
     handle: ({ router, waiting }, _request, reply) => {
       const reason = waiting.ended ? 'the node is shutting down' : router.notReadyReason();
@@ -33,7 +35,7 @@ export const monitoringRoutes = [
         return { status: 'ok', warning: router.warning() };
       }
       reply.code(503);
-      return { status: 'unavailable', reason };
+      return { status: 'unavailable', reason: hideAddresses(reason) };
     },
   }),
 
@@ -41,9 +43,9 @@ export const monitoringRoutes = [
     summary: 'Metrics of the node and its queues, for Prometheus',
     description:
       'A queue or subscription has its own metrics if it is among the busiest, or has waiting messages and no consumers. `match` adds others by name.',
-    permission: 'anyone; private queues appear by name only for a token that may see them',
-    // No token is required, because Prometheus cannot refresh one. It may also send a password
-    // meant for a proxy.
+    permission:
+      'anyone for the sums; a token for the other metrics, and for the names that it may see',
+    // Prometheus may send a password that is meant for a proxy.
     token: 'ifBearer',
     querystring: exactObject({ match: ListQuery.match }),
     responses: {
@@ -57,6 +59,11 @@ export const monitoringRoutes = [
     },
     handle: async ({ metrics }, { identity, query: { match } }, reply) => {
       checkMatch(match);
+      if (match !== undefined && identity === null) {
+        throw new BrokerError('unauthenticated', {
+          detail: 'The parameter match needs a token. See docs/production.md#alerts.',
+        });
+      }
       const { contentType, text } = await metrics.page({ caller: identity ?? undefined, match });
       reply.type(contentType);
       return text;

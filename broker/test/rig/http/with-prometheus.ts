@@ -18,12 +18,16 @@ export type AskPrometheus = (
   query: string,
 ) => Promise<{ metric: Record<string, string>; value: [number, string] }[]>;
 
-function configFor(nodes: readonly string[]) {
+function configFor(nodes: readonly string[], token: string | undefined) {
   return {
     global: { scrape_interval: `${scrapeMs}ms`, evaluation_interval: `${scrapeMs}ms` },
     rule_files: ['alerts.yaml'],
     scrape_configs: [
-      { job_name: 'chasqui', static_configs: [{ targets: nodes.map((url) => new URL(url).host) }] },
+      {
+        job_name: 'chasqui',
+        authorization: token && { credentials: token },
+        static_configs: [{ targets: nodes.map((url) => new URL(url).host) }],
+      },
     ],
   };
 }
@@ -39,14 +43,14 @@ export const hurriedRules = (forMs = scrapesUntilFiring * scrapeMs, bridgeMs = 4
  * `deploy/alerts.yaml`. `dropTargets` makes it forget the nodes.
  */
 export function withPrometheus(
-  nodes: readonly string[],
+  { nodes, token }: { readonly nodes: readonly string[]; readonly token?: string },
   body: (ask: AskPrometheus, dropTargets: () => void) => Promise<void>,
   rules = hurriedRules(),
 ): Promise<void> {
   return withTemporaryDirectory((directory) => {
     writeFileSync(join(directory, 'alerts.yaml'), rules);
     const writeTargets = (targets: readonly string[]) =>
-      writeFileSync(join(directory, 'prometheus.yml'), JSON.stringify(configFor(targets)));
+      writeFileSync(join(directory, 'prometheus.yml'), JSON.stringify(configFor(targets, token)));
     writeTargets(nodes);
 
     return withPrometheusIn(directory, [], (ask, reload) =>

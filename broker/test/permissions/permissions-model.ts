@@ -10,6 +10,8 @@ export interface Thing {
   /** Empty for an automatic topic. */
   owner: string;
   isPrivate: boolean;
+  /** Whether every user may consume a queue or subscription that is not private. */
+  isShared?: boolean;
   firstUser?: string;
   readonly filter?: string;
   isDeleted?: boolean;
@@ -68,7 +70,8 @@ export class PermissionsModel {
     if (caller.user === this.#admin || caller.user === thing.owner) {
       return true;
     }
-    if (permission !== 'admin' && !this.#isPrivate(thing)) {
+    const isOpen = permission === 'publish' || thing.kind === 'topic' || thing.isShared;
+    if (permission !== 'admin' && isOpen && !this.#isPrivate(thing)) {
       return true;
     }
     return this.#grantsOf(caller, thing).some((grant) =>
@@ -123,6 +126,14 @@ export class PermissionsModel {
     const isInCharge = !caller.scope && [this.#admin, topic.owner].includes(caller.user);
     const isOwn = subscription.owner === caller.user && this.has(caller, 'admin', subscription);
     return withSubscriptions && (isInCharge || isOwn);
+  }
+
+  /** Sets `private` or `shared`. Turning one on turns the other off, and nothing else does. */
+  setAccess(thing: Thing, option: 'private' | 'shared', isOn: boolean): void {
+    if (isOn) {
+      Object.assign(thing, { isPrivate: false, isShared: false });
+    }
+    thing[option === 'private' ? 'isPrivate' : 'isShared'] = isOn;
   }
 
   mayGrant(by: string, pattern: string): boolean {

@@ -31,7 +31,7 @@ type JsonMessage = { payloadBase64?: string; payload?: string };
 const weights = {
   create: 5,
   delete: 1.5,
-  makePrivate: 1,
+  changeAccess: 2,
   grant: 6,
   revoke: 3,
   disable: 0.4,
@@ -138,7 +138,9 @@ export class RandomHistory {
     const name = random.pick(this.#names);
     const player = this.#user(kind === 'subscription' ? model.find('topic', name) : undefined);
     const filter = kind === 'subscription' ? this.#filter(player, name) : undefined;
-    const json = { private: random.chance(0.8) };
+    const isPrivate = random.chance(kind === 'topic' ? 0.8 : 0.5);
+    const isShared = kind !== 'topic' && !isPrivate && random.chance(0.3);
+    const json = { private: isPrivate, ...(isShared && { shared: true }) };
     const known = model.find(kind, name);
     if (known && kind === 'subscription') {
       return;
@@ -157,7 +159,8 @@ export class RandomHistory {
         kind,
         name,
         owner: player.user,
-        isPrivate: json.private,
+        isPrivate,
+        isShared,
         ...(filter && { filter }),
       });
     } else {
@@ -193,18 +196,17 @@ export class RandomHistory {
     }
   }
 
-  async makePrivate(): Promise<void> {
-    const queue = this.#thing('queue');
-    const isPrivate = this.#random.chance(0.7);
-    if (
-      queue &&
-      (
-        await this.#call(this.#user(queue), 'PATCH', `/queues/${queue.name}`, {
-          private: isPrivate,
-        })
-      ).ok
-    ) {
-      queue.isPrivate = isPrivate;
+  async changeAccess(): Promise<void> {
+    const group = this.#thing(this.#random.pick(['queue', 'subscription']));
+    if (group === undefined) {
+      return;
+    }
+    const player = this.#user(group);
+    const option = this.#random.pick(['private', 'shared'] as const);
+    const isOn = this.#random.chance(0.5);
+    const path = `${paths[group.kind]}/${group.name}`;
+    if ((await this.#call(player, 'PATCH', path, { [option]: isOn })).ok) {
+      this.#model.setAccess(group, option, isOn);
     }
   }
 

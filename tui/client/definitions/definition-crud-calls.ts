@@ -77,6 +77,7 @@ function foundGroup(group: Queue | Subscription): Found {
     name,
     owner,
     options,
+    foreign,
     webhookStopped,
     webhookHeaderNames,
     tokenOutdated,
@@ -92,6 +93,7 @@ function foundGroup(group: Queue | Subscription): Found {
   return {
     item: { ...item, webhookHeaderNames, tokenOutdated, deadToOutdated },
     whyNotEmpty: groupContent(group),
+    isForeign: foreign,
   };
 }
 

@@ -1,6 +1,7 @@
 // Compares definitions with a broker's. It does no I/O.
 
 import { deadChainOf, withImpliedOptions } from '../../../proto/options.ts';
+import { foreignNameText } from '../../../proto/shared/text/access-denied-text.ts';
 import {
   everyUser,
   nameOfPattern,
@@ -57,6 +58,8 @@ export interface ExistingDefinition {
   readonly whyNotEmpty?: string | undefined;
   /** Whether an MQTT client created this topic. The broker removes such a topic by itself. */
   readonly isAutomatic?: boolean | undefined;
+  /** Whether another user owns it, and has neither shared it nor given this user a grant. */
+  readonly isForeign?: boolean | undefined;
 }
 
 export interface BrokerState {
@@ -117,7 +120,7 @@ function withPrivacy(
   item: DefinitionItem,
   state: BrokerState,
 ): DefinitionItem {
-  if (!state.isClosed) {
+  if (!state.isClosed || item.shared) {
     return item;
   }
   return {
@@ -137,6 +140,12 @@ function compare(
     ? { ...given, private: true }
     : withPrivacy(kind, given, state);
   const existing = state.existing.get(keyOf(kind, item));
+  const named = { kind, name: nameOf(kind, item) };
+  // A definition that names the owner means that user's resource, as in an export.
+  if (existing?.isForeign && !isSameUser(item.owner, existing.item.owner)) {
+    const reason = foreignNameText(named.name, String(existing.item.owner));
+    return { action: 'conflict', ...named, fields: [], reason };
+  }
   const createsQueue =
     find('queue', item.queue) !== undefined && !existingItem(state, 'queue', item.queue);
   const differences = existing && [
@@ -146,7 +155,6 @@ function compare(
   if (differences?.length === 0) {
     return undefined;
   }
-  const named = { kind, name: nameOf(kind, item) };
   // A `create` turns an automatic topic into an ordinary one.
   const change: Change =
     differences && !existing.isAutomatic
@@ -247,6 +255,10 @@ function conflictOf(
     [
       action === 'update' && fixed.length > 0,
       `${fixed.join(' and ')} cannot be changed. Write the present value, delete the ${kind} first, or use another name.`,
+    ],
+    [
+      item.private && item.shared,
+      'It is private, or reads a private topic, so it cannot be shared. Remove shared.',
     ],
     [!state.isAdmin && needsAdmin(kind), `Only an admin can apply ${kind}s.`],
     [!state.isAdmin && isHandedOver, 'Only an admin can choose the owner.'],

@@ -52,7 +52,7 @@ const receive = (
 
 test('a creation gets its response when the partition has the queue, which accepts messages at once', () =>
   withRuntime(async (rig) => {
-    const { pending } = await rig.router.createQueue(ann, 'orders', {});
+    const { pending } = await rig.router.createQueue(ann, 'orders', { shared: true });
     assert.is(pending, false);
     const [result] = await rig.router.send(ann, [message('orders', 'a')], {});
     assert.not('error' in result!);
@@ -60,7 +60,7 @@ test('a creation gets its response when the partition has the queue, which accep
 
 test('messages are received in order and gone once they are acked', () =>
   withRuntime(async (rig) => {
-    await rig.router.createQueue(ann, 'orders', {});
+    await rig.router.createQueue(ann, 'orders', { shared: true });
     await send(rig, 'orders', 'a', 'b', 'c');
     const deliveries = await receive(rig, 'orders', 2);
     assert.equal(deliveries.map(textOf), ['a', 'b']);
@@ -88,7 +88,7 @@ test('messages are received in order and gone once they are acked', () =>
 
 test('a waiting consumer gets a later message', () =>
   withRuntime(async (rig) => {
-    await rig.router.createQueue(ann, 'orders', {});
+    await rig.router.createQueue(ann, 'orders', { shared: true });
     const waiting = receive(rig, 'orders', 10, 1_000);
     await send(rig, 'orders', 'late');
     assert.equal((await waiting).map(textOf), ['late']);
@@ -96,7 +96,7 @@ test('a waiting consumer gets a later message', () =>
 
 test('a wait on an empty queue ends with no messages', () =>
   withRuntime(async (rig) => {
-    await rig.router.createQueue(ann, 'orders', {});
+    await rig.router.createQueue(ann, 'orders', { shared: true });
     const waiting = receive(rig, 'orders', 10, 1_000);
     rig.clock.tick(1_100);
     assert.equal(await waiting, []);
@@ -105,7 +105,7 @@ test('a wait on an empty queue ends with no messages', () =>
 test('a receive without a wait still gets messages that must be read from the store', () =>
   withRuntime(
     async (rig) => {
-      await rig.router.createQueue(ann, 'orders', {});
+      await rig.router.createQueue(ann, 'orders', { shared: true });
       await send(rig, 'orders', ...Array.from({ length: 20 }, (_, i) => `m${i}`));
       const { log } = rig.runtime.runner(
         partitionOfQueue('orders', rig.runtime.cluster.partitions),
@@ -125,7 +125,7 @@ test('a receive without a wait still gets messages that must be read from the st
 
 test('a lease that runs out returns the message with one more attempt, and the last attempt makes it a dead letter', () =>
   withRuntime(async (rig) => {
-    await rig.router.createQueue(ann, 'orders', { maxAttempts: 2, leaseMs: 1_000 });
+    await rig.router.createQueue(ann, 'orders', { maxAttempts: 2, leaseMs: 1_000, shared: true });
     const [{ id }] = (await send(rig, 'orders', 'a')) as [Receipt];
     const [first] = await receive(rig, 'orders');
     assert.is(first?.attempt, 1);
@@ -146,7 +146,7 @@ test('a lease that runs out returns the message with one more attempt, and the l
 
 test('nack with a delay schedules, reject buries, release counts no attempt, extend moves the deadline', () =>
   withRuntime(async (rig) => {
-    await rig.router.createQueue(ann, 'orders', {});
+    await rig.router.createQueue(ann, 'orders', { shared: true });
     await send(rig, 'orders', 'nack', 'reject', 'release', 'extend');
     const [a, b, c, d] = (await receive(rig, 'orders', 4)) as [
       Delivery,
@@ -191,7 +191,7 @@ test('nack with a delay schedules, reject buries, release counts no attempt, ext
 
 test('a retry with the same identity finds its first try', () =>
   withRuntime(async (rig) => {
-    await rig.router.createQueue(ann, 'orders', {});
+    await rig.router.createQueue(ann, 'orders', { shared: true });
     const batch = [
       message('orders', 'a', { sequence: 0 }),
       message('orders', 'b', { sequence: 1 }),
@@ -216,7 +216,7 @@ test('a retry with the same identity finds its first try', () =>
 
 test('a message that is too large is refused alone, whatever identity its batch has', () =>
   withRuntime(async (rig) => {
-    await rig.router.createQueue(ann, 'orders', {});
+    await rig.router.createQueue(ann, 'orders', { shared: true });
     const large = 'x'.repeat(limits.payloadBytesMax + 1);
     for (const identity of [{}, { producerId: 'producer-producer' }, { idempotencyKey: 'k' }]) {
       const numbered = (from: number, ...texts: string[]) =>
@@ -265,7 +265,7 @@ test('everything that was acknowledged is there after a restart, through checkpo
   };
   const options = { storage, clock, maintenance };
   const before = await withRuntime(async (rig) => {
-    await rig.router.createQueue(ann, 'orders', {});
+    await rig.router.createQueue(ann, 'orders', { shared: true });
     for (let i = 0; i < 60; i++) {
       await send(rig, 'orders', `m${i}`);
       if (i % 2 === 0) {
@@ -290,7 +290,7 @@ test('a node whose store failed says so, and responds to open calls with an unkn
   const storage = new MemoryStorageAdapter();
   const code = await withRuntime(
     async (rig) => {
-      await rig.router.createQueue(ann, 'orders', {});
+      await rig.router.createQueue(ann, 'orders', { shared: true });
       storage.append = () => Promise.reject(new StorageError('failed', 'the disk is gone'));
       const [result] = await rig.router.send(ann, [message('orders', 'a')], {});
       assert.is(result && 'error' in result && result.error.code, 'outcome_unknown');
@@ -303,7 +303,7 @@ test('a node whose store failed says so, and responds to open calls with an unkn
 
 test('the state of a message can be looked up by its id', () =>
   withRuntime(async (rig) => {
-    await rig.router.createQueue(ann, 'orders', {});
+    await rig.router.createQueue(ann, 'orders', { shared: true });
     const receipts = await send(rig, 'orders', 'a', 'b', 'c', 'd');
     const [a, b] = (await receive(rig, 'orders', 3)) as [Delivery, Delivery];
     await rig.router.queues.settle(bob, 'orders', {
@@ -337,11 +337,11 @@ test('with an Idempotency-Key every message keeps its position, also one whose q
         rig.runtime.runner(partitionOfQueue(name, rig.runtime.cluster.partitions))! ===
         rig.runtime.runner(partitionOfQueue('q0', rig.runtime.cluster.partitions))!,
     );
-    await rig.router.createQueue(ann, there!, {});
+    await rig.router.createQueue(ann, there!, { shared: true });
     const batch = [message(late!, 'a'), message(there!, 'b')];
     const first = await rig.router.send(ann, batch, { idempotencyKey: 'k' });
     assert.equal('error' in first[0]! && first[0].error.code, 'queue_not_found');
-    await rig.router.createQueue(ann, late!, {});
+    await rig.router.createQueue(ann, late!, { shared: true });
     const [again, same] = await rig.router.send(ann, batch, { idempotencyKey: 'k' });
     assert.equal('error' in again! && again.error.code, 'sequence_stale');
     assert.equal(same, { ...first[1]!, duplicate: true, repeated: true });

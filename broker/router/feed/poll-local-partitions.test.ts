@@ -40,7 +40,7 @@ const texts = ({ messages }: FeedView) =>
 
 function withQueue(use: (rig: RuntimeRig) => Promise<void>): Promise<void> {
   return withRuntime(async (rig) => {
-    await rig.router.createQueue(ann, 'orders', {});
+    await rig.router.createQueue(ann, 'orders', { shared: true });
     await use(rig);
   });
 }
@@ -141,7 +141,7 @@ test('a queue that is deleted while it is watched ends its feed, when the rest w
     assert.is(await waiting, 'queue_not_found');
     assert.equal(texts(await poll(rig, { cursor })), ['last']);
     assert.is(await refusalOf(poll(rig, {})), 'queue_not_found');
-    await rig.router.createQueue(ann, 'orders', {});
+    await rig.router.createQueue(ann, 'orders', { shared: true });
     assert.is(
       await refusalOf(poll(rig, { cursor: rest.cursor })),
       'queue_not_found',
@@ -173,7 +173,7 @@ test('an aborted poll gets no messages and keeps its cursor', () =>
 
 test('foreign, malformed and future cursors are refused', () =>
   withQueue(async (rig) => {
-    await rig.router.createQueue(ann, 'other', {});
+    await rig.router.createQueue(ann, 'other', { shared: true });
     const { cursor } = await poll(rig, {});
     const [id] = Buffer.from(cursor, 'base64url').toString().slice(1).split('.');
     const ahead = Buffer.from(`f${id}.1`).toString('base64url');

@@ -308,7 +308,7 @@ test("a deleted target's namesake gets letters only if it belongs to the owner o
     const bob = { user: 'bob', admin: false };
     await createQueues(rig);
     await router.deleteQueue(ana, 'failed');
-    await router.createQueue(bob, 'failed', {});
+    await router.createQueue(bob, 'failed', { shared: true });
     await router.updateQueue(ana, 'q', { leaseMs: 5_000 });
     await send(rig, 'a');
     await kill(rig);

@@ -29,7 +29,7 @@ test('a group stays with its subscription when a newer one gets its name, until 
   withRuntime(async ({ router }) => {
     const { name } = await router.sharedSubscriptions.find(ann, share);
     for (const owner of [ben, ann]) {
-      await router.subscriptions.put(owner, 'workers', { filter: 'home/#' }, {});
+      await router.subscriptions.put(owner, 'workers', { filter: 'home/#' }, { shared: true });
       const found = await router.sharedSubscriptions.find(ann, share);
       assert.is(found.name, name);
       assert.match(found.notice!, `It moves to workers if you delete ${name}.`);
@@ -50,7 +50,7 @@ test('members stay where they are when an older private subscription is opened t
         [ann, ben].map(async (one) => (await router.sharedSubscriptions.find(one, share)).name),
       );
     const before = await namesNow();
-    await router.subscriptions.update(ben, 'workers', { private: false });
+    await router.subscriptions.update(ben, 'workers', { shared: true });
     assert.equal([await namesNow(), before[1]], [before, 'workers']);
   }));
 
@@ -67,7 +67,7 @@ test('a member does not read on in a subscription that has taken the name of its
 test('a member gets no more messages once the subscription that it joined is private', () =>
   withRuntime(async ({ router }) => {
     await router.topics.create(ann, 'home', {});
-    await router.subscriptions.put(ann, 'workers', { filter: 'home/#' }, {});
+    await router.subscriptions.put(ann, 'workers', { filter: 'home/#' }, { shared: true });
     const { name, judge } = await router.sharedSubscriptions.find(ben, share);
     assert.equal([name, judge('home/door')], ['workers', 'wanted']);
     await router.subscriptions.update(ann, 'workers', { private: true });

@@ -2,6 +2,7 @@ import * as assert from 'uvu/assert';
 import { supportedFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { ServedNode } from '../faults/cluster/served-node.ts';
 import { useDiagnosis, useQueue, useTopic } from './forwarded-calls.ts';
+import { whileGuestConsumes } from './guest-consumer.ts';
 import { type Operator, operateUnderLoad, type ThreeNodes } from './operator.ts';
 import { type Release, unpackRelease } from './releases.ts';
 
@@ -110,17 +111,17 @@ async function expectNewLevel(operator: Operator, nodes: ThreeNodes, old: Releas
 
 /**
  * Takes three nodes of the previous release through the steps, under MQTT sessions, a schedule and
- * key order. Programs with the SDK of each release stay connected.
+ * key order. Programs with the SDK of each release stay connected, and one consumes another user's
+ * queue.
  */
 export async function runUnderLoad(steps: readonly Step[]): Promise<void> {
   const old = unpackRelease();
-  const { history, mqtt } = await operateUnderLoad(
-    { release: old, refusal },
-    async (operator, nodes) => {
+  const { history, mqtt } = await operateUnderLoad({ release: old, refusal }, (operator, nodes) =>
+    whileGuestConsumes(nodes, async () => {
       for (const step of steps) {
         await step(operator, nodes, old);
       }
-    },
+    }),
   );
   console.log(mqtt);
   assert.match(mqtt!, /QoS 1 sent \d{3}/, 'the devices were busy');

@@ -123,15 +123,15 @@ nodeTest(
       () => bob.sdk.queues.create({ name }, { ifNotExists: true }),
       () => producer.queues.create({ name }, { ifNotExists: true }),
       () => bob.sdk.subscriptions.put(name, { filter: '#' }, { ifNotExists: true }),
-      () => bob.sdk.definitions.apply({ version: 1, queues: [{ name }] }),
-      () => bob.sdk.definitions.apply({ version: 1, subscriptions: [subscription] }),
+      () => bob.sdk.definitions.apply({ queues: [{ name }] }),
+      () => bob.sdk.definitions.apply({ subscriptions: [subscription] }),
     ];
     const allSucceed = () => Promise.all(declarations.map((declare) => declare()));
     for (const declare of declarations) {
       const error = await rejection(declare());
       assert.match(error.message, `emails belongs to ${ann.name}, who has not shared it`);
     }
-    await bob.sdk.definitions.apply({ version: 1, queues: [{ name, owner: ann.name }] });
+    await bob.sdk.definitions.apply({ queues: [{ name, owner: ann.name }] });
 
     await ann.sdk.grants.put(bob.name, name, ['publish']);
     await allSucceed();
@@ -140,7 +140,7 @@ nodeTest(
     await ann.sdk.subscriptions.update(name, { shared: true });
     await allSucceed();
 
-    await ann.sdk.definitions.apply({ version: 1, queues: [{ name, maxAttempts: 2 }] });
+    await ann.sdk.definitions.apply({ queues: [{ name, maxAttempts: 2 }] });
     assert.is(accessOf(await ann.sdk.queues.info(name)), 'shared');
   },
 );
@@ -151,7 +151,7 @@ nodeTest('a subscription to a private topic cannot be shared', async (node) => {
   const shared = { filter: 'vault/#', shared: true };
   const error = await rejection(ann.sdk.subscriptions.put('leak', shared));
   assert.match(error.message, 'the private topic vault');
-  const definitions = { version: 1, subscriptions: [{ name: 'leak', ...shared }] } as const;
+  const definitions = { subscriptions: [{ name: 'leak', ...shared }] } as const;
   assert.match((await rejection(ann.sdk.definitions.apply(definitions))).message, 'Remove shared');
 });
 

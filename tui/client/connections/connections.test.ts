@@ -8,7 +8,7 @@ import { withNodeAndClient } from '../test/with-node.ts';
 
 test('a client that sends and works closes the spare connections of its first calls', () =>
   withNodeAndClient(async (admin, node) => {
-    await admin.queues.create({ name: 'jobs' });
+    await admin.queues.create({ name: 'jobs', shared: true });
     const token = await node.tokenOf('ana');
     await admin.close();
     const sockets: Socket[] = [];
@@ -31,8 +31,8 @@ test('a client that sends and works closes the spare connections of its first ca
 
 test('an idle worker leaves its long poll over REST for the socket within its first seconds', () =>
   withNodeAndClient(async (admin, node) => {
-    await admin.queues.create({ name: 'idle' });
-    await admin.queues.create({ name: 'jobs' });
+    await admin.queues.create({ name: 'idle', shared: true });
+    await admin.queues.create({ name: 'jobs', shared: true });
     const token = await node.tokenOf('ana');
     await admin.close();
     const sockets: Socket[] = [];

@@ -233,7 +233,9 @@ test('nodes talk in the clear on loopback addresses only, unless that is wanted'
   const a = await startPeer('a');
   const open = await startPeer('a', { listen: '0.0.0.0:0', insecure: true });
   try {
-    const known = new Map([['b', '192.0.2.1:7471']]);
+    // This address does not count as loopback, but it leads only to the test's own listener.
+    const { port } = new URL(`http://${open.network.listening}`);
+    const known = new Map([['b', `0.0.0.0:${port}`]]);
     a.network.know(known);
     await until('a says so', () => errorsOf(a).some(({ fields }) => fields.reason === 'cleartext'));
     const error = (await failureOf(a.network.call('b', question))) as PeerUnreachable;

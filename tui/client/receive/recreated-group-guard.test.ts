@@ -15,7 +15,7 @@ const withTwoUsers = (body: (ana: Chasqui, ben: Chasqui) => Promise<void>) =>
   });
 
 async function createJobs(client: Chasqui, payload: string): Promise<void> {
-  await client.queues.create({ name: 'jobs' });
+  await client.queues.create({ name: 'jobs', shared: true });
   await client.queue('jobs').send({ payload });
 }
 
@@ -48,7 +48,7 @@ test("a loop stops at another user's subscription of its name", () =>
     const loop = ana.subscription('all').receive({ max: 1 });
     await (await loop.next()).value!.ack();
     await ana.subscriptions.remove('all');
-    await ben.subscriptions.put('all', wanted);
+    await ben.subscriptions.put('all', { ...wanted, shared: true });
     assert.is((await rejection(loop.next())).code, 'subscription_not_found');
   }));
 

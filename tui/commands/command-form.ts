@@ -9,6 +9,7 @@ import {
   type CommandTarget,
   formatCommand,
 } from '../text/suggested-commands.ts';
+import { withAccessField, withAccessOptions } from './access-field.ts';
 import {
   type AnyCommand,
   type CommandContext,
@@ -33,11 +34,14 @@ export interface CommandField {
   readonly hint: string;
   readonly kind: 'text' | 'secret' | 'multiline' | 'choice';
   readonly choices?: readonly string[] | undefined;
+  /** The hint for each choice. It replaces `hint` while that choice is selected. */
+  readonly choiceHints?: Readonly<Record<string, string>>;
   /** The form field's default value, as a user would type it. */
   readonly initial: string;
   readonly required: boolean;
   readonly rare: boolean;
-  readonly isOption?: boolean;
+  /** The keys of the command's options that the field sets. */
+  readonly options?: readonly string[];
   readonly group?: string | undefined;
   readonly names?: ResourceNameKind | undefined;
 }
@@ -99,8 +103,6 @@ export class CommandForm {
   readonly name: string;
   readonly summary: string;
   readonly fields: readonly CommandField[];
-  /** A text for the top of the command's form. */
-  readonly formText: string | undefined;
   /** The label of the response that runs the command, if its question is about a loss. */
   readonly lossAnswer: string | undefined;
   /** Whether the command deletes data, and so needs `--yes` in a script. */
@@ -111,14 +113,13 @@ export class CommandForm {
     this.#command = command;
     this.name = command.name;
     this.summary = command.summary;
-    this.formText = command.form?.text;
     this.lossAnswer = command.lossAnswer;
     this.destroys = 'yes' in command.options && !command.deletesNothing;
     const inputs = Object.entries({ ...command.arguments, ...command.options }).filter(
       ([, one]) => !one.shellOnly,
     );
     this.fields = [
-      ...inputs.map((entry) => fieldOf(...entry)),
+      ...withAccessField(inputs.map((entry) => fieldOf(...entry))),
       ...Object.entries(command.passwords ?? {}).map(
         (entry): CommandField => ({ ...fieldOf(...entry), kind: 'secret' }),
       ),
@@ -145,14 +146,11 @@ export class CommandForm {
       isNamed && (await this.#command.current?.(values, screenContext(client, values)));
     // A closed broker creates private resources.
     const settings =
-      defaults.private && !present
+      (defaults.private || defaults.access) && !present
         ? await client?.clusterSettings().catch(() => undefined)
         : undefined;
-    const preselected = {
-      ...(settings?.closed && { private: 'yes' }),
-      ...this.#command.form?.values,
-    };
-    return { ...defaults, ...preselected, ...values, ...present };
+    const asPrivate = defaults.access ? { access: 'private' } : { private: 'yes' };
+    return { ...defaults, ...(settings?.closed && asPrivate), ...values, ...present };
   }
 
   /**
@@ -183,7 +181,7 @@ export class CommandForm {
         given.set(name, typed);
       }
     }
-    const { shellText, ...parsed } = parseForm(command, given, target);
+    const { shellText, ...parsed } = parseForm(command, withAccessOptions(given), target);
     const ask = async (client: Client) =>
       command.question?.({ ...parsed, context: screenContext(client, values, target) });
     return {
@@ -245,7 +243,7 @@ function fieldOf(name: string, input: CommandInput): CommandField {
     required:
       input.required ?? ('arity' in input && (input.arity === 'one' || input.arity === 'many')),
     rare,
-    isOption: !('arity' in input),
+    options: 'arity' in input ? [] : [name],
     group: input.group,
     names,
   };

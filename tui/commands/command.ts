@@ -107,14 +107,12 @@ export interface Command<A extends ArgumentSet, O extends OptionSet, Row> {
    */
   readonly stopsWithReader?: true;
   /**
-   * The command asks only because it acts on many things. It deletes nothing, so the screen needs
+   * The command asks only because it acts on several things. It deletes nothing, so the screen needs
    * no time for undo.
    */
   readonly deletesNothing?: true;
   /** The passwords that the command prompts for. The terminal UI shows them as form fields. */
   readonly passwords?: ArgumentSet;
-  /** The form in the terminal UI: a text above its fields, and values that replace the defaults. */
-  readonly form?: { readonly text: string; readonly values: TypedValues };
   /**
    * Returns the permission that the command needs, to check it before prompting. `args` may still
    * be incomplete.
@@ -126,8 +124,8 @@ export interface Command<A extends ArgumentSet, O extends OptionSet, Row> {
    */
   question?(invocation: Invocation<A, O>): string | undefined | Promise<string | undefined>;
   /**
-   * The label of the response that runs the command, if it asks only when it would delete messages.
-   * The terminal UI then preselects Cancel.
+   * The label of the response that runs the command, if it asks only when it would delete or expose
+   * messages. The terminal UI then preselects Cancel.
    */
   readonly lossAnswer?: string;
   /**

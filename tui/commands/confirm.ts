@@ -82,6 +82,9 @@ export async function permissionRefusalOf(
   if (permissions === undefined || permissions.actions.includes(action)) {
     return undefined;
   }
+  if (who === 'ifShared' && permissions.whyNotConsume !== undefined) {
+    return permissions.whyNotConsume;
+  }
   if (permissions.token === undefined) {
     // The node leaves the owner out if there is none, or if the user may not see the thing.
     const owner = permissions.owner ?? (permissions.actions.includes('see') ? '' : undefined);

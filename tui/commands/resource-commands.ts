@@ -12,6 +12,7 @@ import { refuseForeign, retryIfResponseLost } from '../client/internal.ts';
 import { hasErrorCode } from '../operations/has-error-code.ts';
 import { omitUndefined } from '../operations/omit-undefined.ts';
 import { paginate } from '../operations/paginate.ts';
+import { accessOf, withoutAccess } from '../text/access-text.ts';
 import { optionSummary } from '../text/format-option-values.ts';
 import { safeText } from '../text/safe-text.ts';
 import { type CommandContext, defineCommand, type RequiredPermission } from './command.ts';
@@ -224,16 +225,20 @@ export const update = (kind: ResourceKind) =>
       const patch = readFlags(kind.update.table, options);
       return lossQuestion(kind.calls(await client()).previewUpdate(nameIn(args), patch, call));
     },
-    current: async (args, { client, call }) =>
-      typedValues(
-        kind.update.table,
-        (await kind.calls(await client()).info(nameIn(args), call)).options,
-      ),
+    async current(args, { client, call }) {
+      const { options } = await kind.calls(await client()).info(nameIn(args), call);
+      const access = kind.noun !== 'topic' && { access: accessOf(options) };
+      return { ...typedValues(kind.update.table, options), ...access };
+    },
     view: () =>
-      text(
-        ({ name, options }: Resource) =>
-          `${kind.Word} ${name}: ${safeText(optionSummary(kind.update.table, options))}.`,
-      ),
+      text(({ name, options }: Resource) => {
+        const { table } = kind.update;
+        const summary =
+          kind.noun === 'topic'
+            ? optionSummary(table, options)
+            : `${accessOf(options)}, ${optionSummary(table, withoutAccess(options))}`;
+        return `${kind.Word} ${name}: ${safeText(summary)}.`;
+      }),
     async run({ args, options, context }) {
       const patch = readFlags(kind.update.table, options);
       if (Object.keys(patch).length === 0) {

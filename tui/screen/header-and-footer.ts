@@ -169,8 +169,8 @@ function unlessHealed(
 }
 
 /**
- * The most urgent message. A long one takes up to three rows, because its end often names the way
- * out.
+ * The most urgent message. A long one takes up to three rows, and an error up to five, because its
+ * end often names the way out.
  */
 export function statusLines(screen: Screen, waiting: number | undefined): Line[] {
   const { activity, connection } = screen;
@@ -201,8 +201,9 @@ export function statusLines(screen: Screen, waiting: number | undefined): Line[]
   }
   screen.startNotice = undefined;
   const [sign, token] = toneSigns[report.tone];
-  const lines = wrapWords(report.text.slice(0, 3 * width), width - 4)
-    .slice(0, 3)
+  const rowsMax = report.tone === 'error' ? 5 : 3;
+  const lines = wrapWords(report.text.slice(0, rowsMax * width), width - 4)
+    .slice(0, rowsMax)
     .map((text, row) => [span(` ${row === 0 ? sign : ' '} ${text}`, token)]);
   return [
     ...lines.slice(0, -1),

@@ -34,6 +34,7 @@ const listKeys = {
 const manageKeys = {
   create: { keys: ['c'], meaning: 'Create an item in the list' },
   options: { keys: ['O'], meaning: 'Change the options of the selected item' },
+  access: { keys: ['i'], meaning: 'Share a queue or subscription, or let one user in' },
   delete: { keys: ['d'], meaning: 'Remove, after a question: delete, purge, or drain a node' },
   undo: { keys: ['u'], meaning: 'Undo a deletion within five seconds' },
   pause: {
@@ -168,6 +169,7 @@ const keysByLocation: Readonly<Record<string, readonly KeyMeaning[]>> = {
   'on a queue (1) or a subscription (3)': [
     'receive',
     'consume',
+    'access',
     'retry',
     'postpone',
     'undoPostpone',

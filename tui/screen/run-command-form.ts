@@ -104,12 +104,10 @@ export function optionActions(
 ): ScreenAction[] {
   const { command, form } = action;
   return (command && form ? fieldsOf({ ...action, command }) : []).flatMap(
-    ({ name, hint, isOption }) => {
-      const flag = `--${optionName(name)}`;
+    ({ name, hint, options = [] }) => {
+      const flag = options.map((key) => `--${optionName(key)}`).find((each) => each.includes(word));
       const use = { ...action, command: command!, key: undefined, form: { ...form, focus: name } };
-      return isOption && flag.includes(word)
-        ? { ...commandAction(screen, use), name: `${command} ${flag}`, label: hint }
-        : [];
+      return flag ? { ...commandAction(screen, use), name: `${command} ${flag}`, label: hint } : [];
     },
   );
 }
@@ -171,7 +169,7 @@ export async function runCommandForm(
   const keepsDraft = fields.some(({ name }) => name === 'payload');
   openForm(screen, {
     title: form.title ?? commandForm.summary,
-    text: form.text ?? commandForm.formText,
+    text: form.text,
     focus: form.focus,
     fields: fields.flatMap((field) =>
       field.name === 'password' ? [field, repeatedPassword] : [field],

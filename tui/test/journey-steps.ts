@@ -72,6 +72,25 @@ async function ackPushed(user: SimulatedUser, text: string, other: () => Promise
   await user.sees(/Stopped consuming/);
 }
 
+/** Leo may not receive from Ana's queue, until she grants it from the queue's row. */
+async function letLeoIn(ana: SimulatedUser, leo: SimulatedUser): Promise<void> {
+  await leo.selects('orders');
+  await leo.presses('receive');
+  const refusal = await leo.sees(
+    /✖ orders belongs to ana.* Ask ana to run: chasqui grant add leo orders --consume/,
+  );
+  assert.not.match(refusal, 'first order');
+
+  await ana.looksUp('share or grant');
+  await ana.sees(/Access to orders.*not shared/);
+  await ana.presses('grant a user');
+  await ana.sees(/Grant permissions on orders/);
+  await ana.fillsIn('leo');
+  await ana.sees(/leo consume grant for orders/);
+  await ana.presses('back');
+  await ana.sees(/▸ orders/);
+}
+
 export async function useQueues(ana: SimulatedUser, leo: SimulatedUser): Promise<void> {
   await create(ana, 'queue', 'orders');
   await leo.sees(/▸ orders/);
@@ -79,6 +98,7 @@ export async function useQueues(ana: SimulatedUser, leo: SimulatedUser): Promise
   await ana.sees(/bills .*▸ orders/);
 
   await send(ana, 'send', 'first order');
+  await letLeoIn(ana, leo);
   await receiveCalmly(leo, 'orders', 'first order');
 
   await leo.presses('subscribe');
@@ -103,7 +123,7 @@ export async function useTopics(
 
   await leo.selects('news');
   await leo[findKey]('subscribe');
-  await leo.sees(/Subscribe to .*news\/#.*Private ○ no ● yes/);
+  await leo.sees(/Subscribe to .*news\/#.*Access ● not shared/);
   await leo.fillsIn('reader');
   await leo.sees(/└ reader/);
 

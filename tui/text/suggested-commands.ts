@@ -49,16 +49,24 @@ export function formatCommand(
   return `chasqui ${name} ${quoteCommand(rest)}`.trim();
 }
 
+/** Begins a command for another user, who has their own login. */
+const forOtherUser = /Ask \S+ to run: /;
+
+/** Puts the command for another user on a line of its own. */
+export const breakBeforeRequest = (sentence: string): string =>
+  sentence.replace(new RegExp(` (?=${forOtherUser.source})`), '\n');
+
 /** Matches a command's name in a sentence, and looks ahead at the rest of that command. */
 const mention = new RegExp(
-  `(?<![\\w/.-])chasqui (${connecting.source}|${onFiles.source})(?![\\w-])(?=((?:(?!chasqui |\\. )[^\`\\n])*))`,
+  `(?<![\\w/.-]|${forOtherUser.source})chasqui (${connecting.source}|${onFiles.source})(?![\\w-])(?=((?:(?!chasqui |\\. )[^\`\\n])*))`,
   'g',
 );
 
 /**
  * Adds the target's options to each command in a sentence. The sentence may come from a node, which
  * does not know how the user reached it. The options go right after the command's name, because a
- * sentence does not show where a command ends. A command that names its broker stays as it is.
+ * sentence does not show where a command ends. A command that names its broker stays as it is, and
+ * so does one for another user.
  */
 export function addConnectionFlags(sentence: string, target: CommandTarget): string {
   return sentence.replace(mention, (whole, name: string, rest: string) =>

@@ -33,6 +33,7 @@ test('each command in a sentence is led to the broker once, and other words stay
     'chasqui login --data FOLDER',
     'postgres://host/chasqui user ana',
     'chasqui uint',
+    'Ask ana to run: chasqui grant add bob orders --consume',
   ];
   assert.equal(unchanged.map(aim), unchanged);
 });

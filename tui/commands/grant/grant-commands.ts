@@ -11,10 +11,13 @@ import {
 import type { AccessDecision, CallOptions, Chasqui, Grant } from '../../client/client.ts';
 import { omitUndefined } from '../../operations/omit-undefined.ts';
 import { paginate } from '../../operations/paginate.ts';
-import { defineCommand, type RequiredPermission } from '../command.ts';
+import { type CommandContext, defineCommand, type RequiredPermission } from '../command.ts';
 import { usageError } from '../command-error.ts';
+import { confirmFlag, planOnce } from '../confirm.ts';
 import { flag, integer, one, optional, text, type ValuesOf } from '../option.ts';
 import { table, text as textView, withCommandHints } from '../print/output-view.ts';
+import { canAsk } from '../shell/shell.ts';
+import { namesakeWarning } from './namesake-warning.ts';
 
 /** The flags for the permissions of a grant or a token. */
 export const permissionOptions = {
@@ -84,20 +87,34 @@ function needs({ pattern = '' }: { readonly pattern?: string }): RequiredPermiss
 
 const granteeText = (username: string) => (username === everyUser ? 'Every user' : username);
 
+/** Looks for namesakes once, for the question and for the note. */
+function warningOf(
+  args: { readonly pattern: string },
+  permissions: readonly Permission[],
+  { client, call }: CommandContext,
+): Promise<string | undefined> {
+  const grant = { pattern: args.pattern, permissions };
+  return planOnce(args, async () => namesakeWarning(await client(), grant, call));
+}
+
 export const add = defineCommand({
   name: 'grant add',
   summary: 'Give a user permissions on queues, topics and subscriptions',
   details: [
     'Owners grant permissions on the exact names that they own, and on addresses in their topics. Admins may use any pattern. Quote a * or a #, or the shell replaces it.',
     'An address pattern is an MQTT filter. %u stands for the user, and %c for the MQTT client id. A client chooses its own id, so %c does not prove who the client is.',
-    'Grants only add permissions, so they keep nobody out of a public queue or topic.',
+    'Grants only add permissions, so they keep nobody out of a shared queue or a public topic.',
+    'A grant applies to the queue, the topic and the subscription of its name. If you may mean only one of them, the command asks first. In a script, it prints a warning and goes on.',
     'The permissions replace earlier ones for the same pattern. A grant for one name, or for addresses in one topic, is removed when that queue, topic or subscription is deleted.',
   ].join('\n'),
   arguments: {
     username: one('Name of the user, or * for every user', 'user'),
     pattern: one('A name, a prefix followed by *, or an address pattern'),
   },
-  options: permissionOptions,
+  options: {
+    ...permissionOptions,
+    yes: { ...confirmFlag, describe: 'Do not ask if several things have this name' },
+  },
   examples: [
     "chasqui grant add ana 'orders.*' --publish --consume",
     'chasqui grant add ana bills --admin',
@@ -105,15 +122,26 @@ export const add = defineCommand({
   ],
   client: true,
   needs,
+  deletesNothing: true,
+  lossAnswer: 'Grant it anyway',
+  async question({ args, options, context }) {
+    const warning = await warningOf(args, toPermissions(options), context);
+    return warning && `${warning} Grant it anyway?`;
+  },
   view: () => textView(grantText),
-  sentence: ([grant]) => grant!.warning ?? grantText(grant!),
-  async run({ args: { username, pattern }, options, context: { client, call, note } }) {
-    const grant = await (await client()).grants.put(
-      username,
-      pattern,
-      toPermissions(options),
-      call,
-    );
+  async run({ args, options, context }) {
+    const { username, pattern } = args;
+    const { client, call, note, screen, shell } = context;
+    const permissions = toPermissions(options);
+    // The screen has asked already.
+    const warning = !screen && (await warningOf(args, permissions, context));
+    if (warning && canAsk(shell) && !options.yes) {
+      await context.confirm();
+    } else if (warning) {
+      note(`Warning: ${warning}`);
+    }
+
+    const grant = await (await client()).grants.put(username, pattern, permissions, call);
     if (grant.warning) {
       note(`Warning: ${grant.warning}`);
     }

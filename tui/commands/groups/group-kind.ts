@@ -5,6 +5,7 @@ import type { Chasqui, QueueClient, SubscriptionClient } from '../../client/clie
 import type { Groups } from '../../client/internal.ts';
 import { hasErrorCode } from '../../operations/has-error-code.ts';
 import { type GroupDescription, unsettledCount } from '../../operations/unsettled-count.ts';
+import { accessMeanings, accessOf, withoutAccess } from '../../text/access-text.ts';
 import { duplicatesText } from '../../text/duplicates-text.ts';
 import { optionDetails } from '../../text/format-option-values.ts';
 import { ackTimeText, ageText, bytesText, countText, rateText } from '../../text/number-text.ts';
@@ -56,6 +57,13 @@ const postponedColumn: TableColumn<GroupDescription> = {
   cell: ({ postponed }) => String(postponed ?? ''),
 };
 
+/** The access of the rows that do not have the default. */
+const accessColumn: TableColumn<GroupDescription> = {
+  title: 'ACCESS',
+  isLeftOutIfEmpty: true,
+  cell: ({ options }) => (accessOf(options) === 'not shared' ? '' : accessOf(options)),
+};
+
 /** The output of `ls`. `own` are the columns that differ between queues and subscriptions. */
 export function groupTable<View extends GroupDescription>(
   empty: string,
@@ -65,6 +73,7 @@ export function groupTable<View extends GroupDescription>(
     table<View>(empty, [
       { title: 'NAME', cell: ({ name }) => name },
       { title: 'OWNER', cell: ({ owner }) => owner },
+      accessColumn,
       ...own,
       ...(['ready', 'leased', 'scheduled'] as const).map(countColumn),
       postponedColumn,
@@ -129,13 +138,15 @@ export function groupDetails(view: GroupDescription, own: Parameters<typeof deta
   const hasNoEffect = Object.keys(view.options.labels ?? {}).some((name) =>
     name.startsWith(noEffectPrefix),
   );
+  const access = accessOf(view.options);
   return details([
     ['name', view.name],
     ['owner', view.owner],
+    ['access', `${access}: ${accessMeanings[access]}`],
     ['created', view.createdAt],
     ...own,
     ...placementRows(view),
-    ...optionDetails(groupOptions, view.options),
+    ...optionDetails(groupOptions, withoutAccess(view.options)),
     [
       'warning',
       hasNoEffect

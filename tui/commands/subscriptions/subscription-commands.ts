@@ -92,10 +92,6 @@ export const create = defineCommand({
     "chasqui sub create created '*/*/created' --start 2h --max-attempts 3",
   ],
   client: true,
-  form: {
-    text: 'Private: only you, admins and people you allow can use it. Otherwise every user can receive and ack its messages.',
-    values: { private: 'yes' },
-  },
   lossAnswer,
   // If the subscription exists, the command changes its options.
   async question({ args: { name }, options, context: { client, call } }) {
@@ -124,10 +120,10 @@ export const create = defineCommand({
       if (/^[*+#]/.test(filter)) {
         context.note('Private topics are left out: subscribe to each of them by its name.');
       }
-      if (
-        (options.private === false || context.screen?.values.private === 'no') &&
-        made.options.private
-      ) {
+      const wantsOpen = context.screen
+        ? context.screen.values.access !== 'private'
+        : options.private === false || options.shared;
+      if (wantsOpen && made.options.private) {
         context.note(`${name} is private, because it reads a private topic.`);
       }
       return made;

@@ -1,4 +1,4 @@
-import type { CallOptions, Chasqui } from '../../client/client.ts';
+import { type CallOptions, type Chasqui, ChasquiError } from '../../client/client.ts';
 import { hasErrorCode } from '../has-error-code.ts';
 
 /** One queue, topic, subscription or schedule of the demo, with the call that creates it. */
@@ -60,25 +60,34 @@ const resources: readonly DemoResource[] = [
   subscription('demo.alarms', 'demo.sensors/+/alarm'),
 ];
 
-/** Creates the missing demo resources and returns them. */
+/**
+ * Creates the missing demo resources and returns them. Throws before it creates any if another user
+ * has one that the caller may not consume.
+ */
 export async function createDemoResources(
   client: Chasqui,
   call: CallOptions,
 ): Promise<readonly DemoResource[]> {
-  const made: DemoResource[] = [];
+  const missing: DemoResource[] = [];
   for (const resource of resources) {
-    const [kind, name, make] = resource;
-    const found =
+    const [kind, name] = resource;
+    const asked =
       kind === 'schedules' ? client.schedules.get(name, call) : client[kind].info(name, call);
-    await found.catch(async (error: unknown) => {
-      if (!isMissingResource(error)) {
-        throw error;
-      }
-      await make(client, call);
-      made.push(resource);
-    });
+    const found = await asked.catch((error: unknown) =>
+      isMissingResource(error) ? undefined : Promise.reject(error),
+    );
+    if (found === undefined) {
+      missing.push(resource);
+    } else if ('foreign' in found && found.foreign) {
+      const detail = `The demo needs ${name}, which belongs to ${found.owner}. Try again when ${found.owner} has stopped the demo.`;
+      throw new ChasquiError('forbidden', { detail });
+    }
   }
-  return made;
+
+  for (const [, , make] of missing) {
+    await make(client, call);
+  }
+  return missing;
 }
 
 /**

@@ -4,6 +4,7 @@ import * as assert from 'uvu/assert';
 import { withTarget } from '../../../broker/webhooks/test/with-target.ts';
 import { connect } from '../../client/client.ts';
 import { withCommands } from '../../commands/test/with-commands.ts';
+import { accessOf } from '../../text/access-text.ts';
 import { TestScreen, withScreen } from '../test/with-screen.ts';
 
 test('a form makes the secret of a new webhook, shows it once, and keeps it when the URL changes', () =>
@@ -71,17 +72,18 @@ test('on a closed broker, the forms that create propose private, and send what t
   withScreen(
     { given: (client) => client.updateClusterSettings({ closed: true }) },
     async (ui, client) => {
-      for (const noun of ['queue', 'topic', 'sub']) {
-        assert.match(await ui.press(`<escape>:${noun} create<enter>`), /Private +│ ○ no {2}● yes/);
+      assert.match(await ui.press(':topic create<enter>'), /Private +│ ○ no {2}● yes/);
+      for (const noun of ['queue', 'sub']) {
+        assert.match(await ui.press(`<escape>:${noun} create<enter>`), /Access +│.*● private/);
       }
       await ui.press(
         '<escape>cclosed<enter>:queue create --private<enter>n<up><up><up><up>open<enter>',
       );
       assert.equal(
         (await client.queues.list()).queues.map(
-          ({ name, options }) => `${name} ${options.private}`,
+          ({ name, options }) => `${name} ${accessOf(options)}`,
         ),
-        ['closed true', 'open false'],
+        ['closed private', 'open not shared'],
       );
     },
   ));

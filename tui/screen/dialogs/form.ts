@@ -363,9 +363,12 @@ class Form implements Pane {
   }
 
   #hint(width: number): Line[] {
-    const { kind, name } = this.#field;
+    const { kind, name, choiceHints } = this.#field;
     const { value } = this.#text(this.#field);
-    const hint = name === 'payload' && value !== '' ? payloadHint(value) : this.#field.hint;
+    const hint =
+      name === 'payload' && value !== ''
+        ? payloadHint(value)
+        : (choiceHints?.[value] ?? this.#field.hint);
     if (this.#error !== undefined) {
       return [[], ...paragraph(`✖ ${this.#error}`, width, 'danger').slice(0, 5)];
     }

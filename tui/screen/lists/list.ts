@@ -1,6 +1,8 @@
 import type { ListWindow } from '../../operations/fetch-resource-overview.ts';
+import { hasErrorCode } from '../../operations/has-error-code.ts';
 import type { HiddenCount } from '../../text/no-access-count-text.ts';
 import { thousandsText } from '../../text/number-text.ts';
+import { breakBeforeRequest } from '../../text/suggested-commands.ts';
 import { errorText } from '../broker-connection.ts';
 import type { PollCall, PollResult } from '../data-poller.ts';
 import { askQuestion } from '../dialogs/question-dialog.ts';
@@ -358,7 +360,11 @@ export class List<Row> implements Pane {
     const { value, error, isLoading } = polled;
     // A target is looked up only in a fresh response: the row may just have been created.
     const isTooEarly = isLoading && typeof this.#target === 'object';
-    if (value !== undefined && value !== this.#response && !isTooEarly) {
+    if (hasErrorCode(error, 'forbidden')) {
+      // A user who has lost the permission sees the refusal instead of the old rows.
+      this.#window = noRows;
+      this.#response = undefined;
+    } else if (value !== undefined && value !== this.#response && !isTooEarly) {
       this.#response = value;
       this.#applyResponse(value, polled.isUnasked);
       if (this.#target !== undefined) {
@@ -562,7 +568,7 @@ export class List<Row> implements Pane {
   #emptyLines({ value, error }: PollResult<unknown>, size: Size): Line[] {
     const { width } = size;
     if (error !== undefined) {
-      return paragraph(errorText(error), width, 'danger');
+      return paragraph(breakBeforeRequest(errorText(error)), width, 'danger');
     }
     if (value === undefined) {
       return paragraph('Loading …', width, 'muted');

@@ -1,6 +1,7 @@
 import { type ErrorGroup, groupByCause } from '../../../proto/shared/diagnosis/error-pattern.ts';
 import { errorPhrase } from '../../../proto/shared/diagnosis/format-text.ts';
 import { listedByName } from '../../commands/command-form-registry.ts';
+import { hasErrorCode } from '../../operations/has-error-code.ts';
 import { deadReasonText } from '../../text/message-event-text.ts';
 import { commaCountText, thousandsText } from '../../text/number-text.ts';
 import type { Page, PlacedPane, ScreenAction } from '../page.ts';
@@ -69,6 +70,8 @@ class DeadLetters implements Page {
   #cause: string | undefined;
   /** The number of dead letters on the node. */
   #count = 0;
+  /** Whether the letters were read, so that the causes have counts. */
+  #isLoaded = false;
 
   constructor(screen: Screen, group: GroupName, scope: string) {
     this.#screen = screen;
@@ -161,7 +164,8 @@ class DeadLetters implements Page {
       pageToSave: (query, call) =>
         client.browse({ ...query, ...(search && { search }), state: 'dead' }, call),
     });
-    const { value: all } = polled;
+    const all = hasErrorCode(polled.error, 'forbidden') ? undefined : polled.value;
+    this.#isLoaded = all !== undefined;
     if (all !== undefined && all !== this.#byCause.get(undefined)) {
       const causes = groupByCause(all, failureOf);
       this.#byCause = new Map([[undefined, all]]);
@@ -253,7 +257,8 @@ class DeadLetters implements Page {
     const lines = causes.slice(top, top + height).map(([cause, { length }]) => {
       const isChosen = cause === this.#cause;
       const title = this.#titles.get(cause) ?? all;
-      const text = `${isChosen ? '▸' : ' '} ${thousandsText(length).padStart(5)}${hasMore ? '+' : ' '} ${title}`;
+      const count = this.#isLoaded ? thousandsText(length) : '?';
+      const text = `${isChosen ? '▸' : ' '} ${count.padStart(5)}${hasMore ? '+' : ' '} ${title}`;
       return clickable([span(text, isChosen ? 'title' : undefined)], () => this.#choose(cause));
     });
     const notes = [

@@ -1,3 +1,4 @@
+import { hasErrorCode } from '../../operations/has-error-code.ts';
 import { thousandsText, zoneSuffix } from '../../text/number-text.ts';
 import { errorText } from '../broker-connection.ts';
 import type { ListColumn } from '../lists/draw-table.ts';
@@ -98,8 +99,9 @@ class Feed implements Page {
 
   actions(): ScreenAction[] {
     const isPaused = this.#seenAtPause !== undefined;
+    const isFollowing = !isPaused && this.#error === undefined;
     return [
-      { key: 'pause', label: 'pause', inFooter: !isPaused, run: () => this.#pause(true) },
+      { key: 'pause', label: 'pause', inFooter: isFollowing, run: () => this.#pause(true) },
       { key: 'resume', label: 'resume', inFooter: isPaused, run: () => this.#pause(false) },
     ];
   }
@@ -196,7 +198,11 @@ class Feed implements Page {
 
   #statusLine(width: number): Line {
     if (this.#error !== undefined) {
-      return [span(` ✖ The feed has ended. ${errorText(this.#error)}`, 'danger')];
+      // The list shows a refusal in full.
+      const text = hasErrorCode(this.#error, 'forbidden')
+        ? 'You may not watch this feed.'
+        : `The feed has ended. ${errorText(this.#error)}`;
+      return [span(` ✖ ${text}`, 'danger')];
     }
     const openedAt = this.#openedAt;
     if (openedAt === undefined) {

@@ -9,6 +9,7 @@ import type { Screen } from '../screen.ts';
 import { openDeadLetters } from './dead-letters.ts';
 import { feedAction } from './feed-page.ts';
 import { type HeldLeases, heldLeasesOf } from './held-leases.ts';
+import { requireMayConsume } from './live-consume-page.ts';
 import { isFlowing, LiveMessages } from './live-messages.ts';
 import { preciseTime } from './message-history.ts';
 import { MessageList, messageColumns, messageTabs, type ParentList } from './message-list.ts';
@@ -388,7 +389,13 @@ export function receiveAction(
         ? noSelectionText(noun)
         : selected.paused &&
           `${name} is paused, ${thousandsText(selected.counts.ready)} waiting. Z resumes.`,
-    run: (signal) => askIfProtected(screen, change, signal),
+    async run(signal) {
+      // The broker would report repeated refusals as the incident of a program.
+      if (selected?.foreign) {
+        await requireMayConsume(screen, group, signal);
+      }
+      return askIfProtected(screen, change, signal);
+    },
   };
 }
 

@@ -126,7 +126,7 @@ test('a user without the permission is refused before the question', () =>
     await using ui = new TestScreen(client, { view: 'queues' });
     assert.match(
       await ui.press('C'),
-      'orders is private, and you lack the consume permission on it.',
+      /orders belongs to admin, and you lack the consume permission.*--consume --watch/s,
     );
   }));
 

@@ -1,7 +1,6 @@
 // Consuming by push: a page on which the messages of a queue or subscription arrive by themselves.
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { accessDeniedText } from '../../../proto/shared/text/access-denied-text.ts';
 import { hasErrorCode } from '../../operations/has-error-code.ts';
 import { commaCountText, thousandsText } from '../../text/number-text.ts';
 import { formatCommand } from '../../text/suggested-commands.ts';
@@ -31,6 +30,19 @@ const needless: Partial<Record<KeyMeaning, string>> = {
   extend: 'The leases are extended automatically here.',
 };
 
+/** Throws the broker's refusal unless the user may consume a queue or subscription. */
+export async function requireMayConsume(
+  { client }: Screen,
+  { noun, name }: GroupName,
+  signal: AbortSignal,
+): Promise<void> {
+  const kind = noun === 'sub' ? 'subscription' : 'queue';
+  const { actions, whyNotConsume } = await client.users.rights({ kind, name }, { signal });
+  if (!actions.includes('receive')) {
+    throw new Error(whyNotConsume ?? `You lack the consume permission on ${name}.`);
+  }
+}
+
 /** Asks how to ack, and then consumes until the page is closed. */
 export async function askToConsume(
   screen: Screen,
@@ -38,15 +50,7 @@ export async function askToConsume(
   leaseMs: number,
   signal: AbortSignal,
 ): Promise<void> {
-  const kind = group.noun === 'sub' ? 'subscription' : 'queue';
-  const { actions, owner, token } = await screen.client.users.rights(
-    { kind, name: group.name },
-    { signal },
-  );
-  if (!actions.includes('receive')) {
-    const forUser = accessDeniedText('receive', { name: group.name, owner });
-    throw new Error(token === undefined ? forUser : `The token ${token} may not do this.`);
-  }
+  await requireMayConsume(screen, group, signal);
   const isProtected = screen.connection.mark.protected === true;
   const start = (acksAll: boolean) => () => {
     if (acksAll && isProtected) {

@@ -75,7 +75,7 @@ export class LatestFeed {
         { title: 'sent to', cut: 'middle', minWidth: 20, text: sourceOf, token: () => 'accent' },
       ],
       empty: () => [
-        'Messages appear here as they arrive. Watching does not take them.',
+        'Messages that you may read appear here. Watching does not take them.',
         'p  send one to the selected queue or topic',
       ],
       actions: (messages) => [

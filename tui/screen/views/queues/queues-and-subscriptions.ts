@@ -7,6 +7,7 @@ import { formatRunTime } from '../../../../proto/shared/diagnosis/format-text.ts
 import type { Chasqui, Consumer } from '../../../client/client.ts';
 import type { ListedByNoun } from '../../../operations/fetch-resource-overview.ts';
 import { unsettledCount } from '../../../operations/unsettled-count.ts';
+import { accessOf, withoutAccess } from '../../../text/access-text.ts';
 import { duplicatesSentence } from '../../../text/duplicates-text.ts';
 import {
   ackTimeText,
@@ -74,6 +75,7 @@ import {
   resourceCommands,
   resourcePage,
 } from '../resource-page.ts';
+import { accessAction } from './access-page.ts';
 import { changedOptionFacts } from './resource-details.ts';
 
 export type GroupNoun = 'queue' | 'sub';
@@ -208,6 +210,7 @@ export function groupColumns(screen: Screen, hasFilter: boolean): ListColumn<Lis
     { ...resourceColumns.bytes, drop: 9 },
     resourceColumns.lastMinute,
     resourceColumns.owner,
+    { title: 'access', drop: 11, text: ({ options }) => accessOf(options), token: () => 'muted' },
     resourceColumns.description,
   ];
   return columns.map((column) => ({
@@ -274,6 +277,7 @@ function manageActions(
       refusal,
       form: { title: `Options of ${name}`, text: group && optionsText(group.why), focus },
     }),
+    { ...accessAction(screen, { noun, name }), refusal },
     commandAction(screen, {
       command: `${noun} pause`,
       key: 'pause',
@@ -408,13 +412,14 @@ function groupDetails(screen: Screen, group: ListedGroup, width: number): Resour
     ]),
     facts: [
       ...postponementFacts(screen, named, group),
+      accessOf(options),
       ...(readySince
         ? [`waiting time ${shortDurationText(screen.connection.now() - Date.parse(readySince))}`]
         : []),
       ...(meanRunMs === undefined ? [] : [`run time ${formatRunTime(meanRunMs)}`]),
       ...(sendToAck ? [`send to ack: ${ackTimeText(sendToAck)}`] : []),
       ...('filter' in group ? [`filter ${group.filter}`] : []),
-      ...changedOptionFacts(groupOptions, options),
+      ...changedOptionFacts(groupOptions, withoutAccess(options)),
       `size ${statOrUnknown(group, bytesText(bytes))}`,
       `owner ${owner}`,
     ],

@@ -19,18 +19,4 @@ test("the owner deletes a topic with another user's private subscription, after 
     assert.equal((await admin.subscriptions.list()).subscriptions, []);
   }));
 
-test('the form of a subscription preselects private and explains it, and no makes it public', () =>
-  withScreen({ view: 'topics' }, async (ui, client) => {
-    const isPrivate = async (name: string) =>
-      (await client.subscriptions.info(name)).options.private;
-    await client.topics.create({ name: 'shop' });
-
-    assert.match(await ui.press('<ctrl-r>S'), /Private: only you.*Otherwise.*ack its/s);
-    await ui.press('mine<enter>');
-    assert.is(await isPrivate('mine'), true);
-
-    await ui.press(`2Sopen${'<tab>'.repeat(6)}n<enter>`);
-    assert.is(await isPrivate('open'), false);
-  }));
-
 test.run();

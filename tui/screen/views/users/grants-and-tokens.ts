@@ -36,40 +36,44 @@ export function openGrants(screen: Screen, username: string): void {
     columns: [nameColumn(({ pattern }) => pattern, { title: 'names' }), permissionsColumn],
     empty: () => [
       'No grants.',
-      'A grant lets a user use private queues and topics, or change those of other owners.',
+      "A grant lets a user consume or change other owners' queues, topics and subscriptions.",
       '',
       'c  add a grant',
     ],
-    actions: (grant) => {
-      const selected = {
-        values: { username, pattern: grant?.pattern ?? '' },
+    actions: (grant) => [
+      commandAction(screen, {
+        command: 'grant add',
+        key: 'create',
+        label: 'add',
         inFooter: true,
-        refusal: !grant && 'No grant is selected.',
-      };
-      const permissions = Object.fromEntries(
-        grant?.rights.map((permission) => [permission, 'yes']) ?? [],
-      );
-      return [
-        commandAction(screen, {
-          command: 'grant add',
-          key: 'create',
-          label: 'add',
-          inFooter: true,
-          values: { username },
-          form: { title: `Grant permissions to ${username}` },
-        }),
-        commandAction(screen, {
-          ...selected,
-          command: 'grant add',
-          key: 'options',
-          label: 'change',
-          form: { title: `Permissions of ${username} on ${grant?.pattern}`, values: permissions },
-        }),
-        commandAction(screen, { ...selected, command: 'grant rm', key: 'delete', label: 'remove' }),
-      ];
-    },
+        values: { username },
+        form: { title: `Grant permissions to ${username}` },
+      }),
+      ...grantActions(screen, grant),
+    ],
   });
   screen.open(pageOf(list));
+}
+
+/** The actions that change and remove the selected grant. */
+export function grantActions(screen: Screen, grant: Grant | undefined): ScreenAction[] {
+  const { username = '', pattern = '', rights = [] } = grant ?? {};
+  const selected = {
+    values: { username, pattern },
+    inFooter: true,
+    refusal: !grant && 'No grant is selected.',
+  };
+  const permissions = Object.fromEntries(rights.map((permission) => [permission, 'yes']));
+  return [
+    commandAction(screen, {
+      ...selected,
+      command: 'grant add',
+      key: 'options',
+      label: 'change',
+      form: { title: `Permissions of ${username} on ${pattern}`, values: permissions },
+    }),
+    commandAction(screen, { ...selected, command: 'grant rm', key: 'delete', label: 'remove' }),
+  ];
 }
 
 /** The parts that all lists of tokens share. */

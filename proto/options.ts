@@ -173,6 +173,7 @@ export const groupOptions = {
     type: 'boolean',
     default: false,
     everyday: true,
+    level: 12, // For the value `false`, which the log stores as `restricted`.
     keptIfAbsent: true, // An older file must not stop the consumers of an older queue.
     summary: 'Every user may receive and browse its messages',
     details:

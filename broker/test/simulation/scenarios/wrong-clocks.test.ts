@@ -83,10 +83,9 @@ for (const [where, aheadMs] of [
       void cluster.node(name).start();
       await cluster.pass(12);
     }
-    assert.equal(cluster.node('n1').runtime!.membership.clocks.dispute, {
-      nodes: ['n1', 'n2'],
-      byMs: hour,
-    });
+    const { nodes, byMs } = cluster.node('n1').runtime!.membership.clocks.dispute!;
+    // The estimate includes the jitter of the network.
+    assert.equal([nodes, Math.round(byMs / 1_000) * 1_000], [['n1', 'n2'], hour]);
     assert.equal(cluster.counts, [0, 1]);
     void cluster.node('n3').start();
     await cluster.pass(10);

@@ -31,7 +31,7 @@ export async function whileGuestConsumes(nodes: ThreeNodes, upgrade: () => Promi
   await ana.queues.create({ name }, { ifNotExists: true });
 
   const received = new Set<unknown>();
-  const working = bob.queue(name).work(({ payload }) => void received.add(payload));
+  const working = bob.queue(name).work((message) => void received.add(message.json()));
   let isOver = false;
   const exchange = async () => {
     for (let payload = 0; !isOver; payload++) {

@@ -25,7 +25,7 @@ function accessOf({ options }: { options: { private: boolean; shared: boolean } 
 }
 
 const refusalAt = async (sdk: Chasqui, queue: string) =>
-  (await rejection(sdk.queue(queue).receiveBatch({ waitMs: 0 }))).detail;
+  (await rejection(sdk.queue(queue).receiveBatch({ waitMs: 0 }))).detail!;
 
 nodeTest(
   'turning on private or shared turns the other off, and turning one off never opens a queue',

@@ -8,6 +8,7 @@ import {
   Outcome,
 } from '../../../proto/log/protobuf-types.ts';
 import { type WorkerIdentity, workerKey } from '../../../proto/shared/diagnosis/worker-name.ts';
+import type { CatalogReplica } from '../catalog/partition-definition-updates.ts';
 import { AttemptHistory } from '../diagnosis/attempts/attempt-history.ts';
 import { JobsOnHold } from '../diagnosis/attempts/jobs-on-hold.ts';
 import { PartitionTimings } from '../diagnosis/trends/group-timings.ts';
@@ -79,6 +80,8 @@ export interface PartitionLimits {
   readonly senderRule?: () => ISenderRule | undefined;
   /** Returns a new random term nonce for messages. By default, messages get none. */
   readonly drawTermNonce?: () => number;
+  /** Returns this node's replica of the catalog. Only it knows which topics are private. */
+  readonly catalog?: () => CatalogReplica;
   readonly watchers?: BacklogWatchers | undefined;
 }
 
@@ -105,6 +108,7 @@ export class LeaderContext implements DispatchContext {
   readonly dedupRule: NonNullable<PartitionLimits['dedupRule']>;
   readonly senderRule: PartitionLimits['senderRule'];
   readonly drawTermNonce: () => number;
+  readonly catalog: PartitionLimits['catalog'];
   readonly watchers: BacklogWatchers;
   readonly limited: BacklogLimits;
   readonly entryReadQueue = new EntryReadQueue((group, offsets) =>
@@ -164,6 +168,7 @@ export class LeaderContext implements DispatchContext {
     this.dedupRule = dedupRule;
     this.senderRule = senderRule;
     this.drawTermNonce = drawTermNonce;
+    this.catalog = sizes.catalog;
     this.#deadMax = deadMax;
     this.sliceMax = sliceMax;
     this.sliceBudget = sliceMax;

@@ -15,8 +15,8 @@ export const anyLevels = '#';
 /**
  * Prefix of the logged address of a private topic's message. No topic name can begin with it, and a
  * filter that begins with a wildcard does not match it. The prefix is in the log so that a replay
- * gives the same result whatever the catalog says by then. That is why a topic's privacy cannot
- * change.
+ * gives the same result whatever the catalog says by then. That is why a topic's privacy changes
+ * only when it is adopted (broker/core/topics/adopted-topic-privacy.ts).
  */
 const privatePrefix = '$';
 

@@ -2,10 +2,11 @@ import { Entry, type IEntry, type IMessage, Outcome } from '../../../proto/log/p
 import { shownDueTime } from '../../../proto/shared/merge-postpone-rules.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { ReadRow } from '../../core/dispatch/decode-picked-messages.ts';
-import { type DataPartitionState, messageSize } from '../../core/groups/data-partition-state.ts';
+import { messageSize } from '../../core/groups/data-partition-state.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { historyStartOf } from '../../core/log/history-start.ts';
 import { isStaged, scheduledAt } from '../../core/postpone/postponed-state-lookups.ts';
+import { isHiddenByAdoption } from '../../core/topics/adopted-topic-privacy.ts';
 import type {
   MessageEvent,
   MessageState,
@@ -228,24 +229,27 @@ async function isMatch(
   if (group.live > 0 && group.isWaitingInOrder(offset)) {
     return (await offsetsFrom(source, group.id, offset, 1))?.offsets[0] === offset;
   }
-  return hasEndedIn(state, group, offset, message);
+  return hasEndedIn(source, group, offset, message);
 }
 
 /** Whether this subscription is known to have finished with the message, for example by an ack. */
 function hasEndedIn(
-  partitionState: DataPartitionState,
+  { log: { state }, catalog }: QuerySource,
   group: DeliveryGroup,
   offset: number,
-  { stream }: IMessage,
+  message: IMessage,
 ): boolean {
   // The outcome is forgotten with the history, even if the topic keeps the message. A backfill got
   // only the messages that the topic kept then, so nothing is known about messages that it no
   // longer keeps.
-  if (offset < partitionState.trimmed || offset < group.start || offset >= group.nextMatchFrom) {
+  if (offset < state.trimmed || offset < group.start || offset >= group.nextMatchFrom) {
     return false;
   }
-  const keptFrom = partitionState.topics.get(stream ?? 0)?.trimmed ?? Number.POSITIVE_INFINITY;
-  return group.definition.fill === undefined || offset >= keptFrom;
+  const keptFrom = state.topics.get(message.stream ?? 0)?.trimmed ?? Number.POSITIVE_INFINITY;
+  return (
+    group.definition.fill === undefined ||
+    (offset >= keptFrom && !isHiddenByAdoption(state, catalog, group, message))
+  );
 }
 
 /**

@@ -1,10 +1,12 @@
 // Finds the messages of a group in the history of the log. The message index cannot, because it
 // forgets ended messages.
+
 import { Entry, type IMessage } from '../../../proto/log/protobuf-types.ts';
 import { firstLevel } from '../../../proto/shared/text/topics/mqtt-names.ts';
 import type { ReadRow } from '../../core/dispatch/decode-picked-messages.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { historyStartOf } from '../../core/log/history-start.ts';
+import { isHiddenByAdoption } from '../../core/topics/adopted-topic-privacy.ts';
 import { groupIn, type QuerySource } from '../queries/query-source.ts';
 import { lastOffsets, type SearchRange } from './scan-offset-index.ts';
 
@@ -42,11 +44,17 @@ export async function candidatesIn(
 }
 
 /** Whether a message from `candidatesIn` belongs to the group. */
-export const belongsTo = (
-  { log }: QuerySource,
+export function belongsTo(
+  { log, catalog }: QuerySource,
   group: DeliveryGroup,
-  { address }: IMessage,
-): boolean => !group.isSubscription || log.state.subscriptionsOf(address ?? '').includes(group);
+  message: IMessage,
+): boolean {
+  return (
+    !group.isSubscription ||
+    (log.state.subscriptionsOf(message.address ?? '').includes(group) &&
+      !isHiddenByAdoption(log.state, catalog, group, message))
+  );
+}
 
 /**
  * Whether a row from `lastCandidates` belongs to the group with this id. True for the id of a

@@ -290,6 +290,7 @@ export class HostedPartitions {
           dedupRule,
           senderRule,
           drawTermNonce,
+          catalog: () => this.catalog.log,
           watchers: this.#tools.notices,
         });
         this.totals.push(machine.totals);

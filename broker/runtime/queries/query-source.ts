@@ -1,6 +1,7 @@
 import type { HealthProblem } from '../../../proto/shared/diagnosis/cluster/node-problems.ts';
 import type { StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
 import { BrokerError } from '../../core/broker-error.ts';
+import type { CatalogReplica } from '../../core/catalog/partition-definition-updates.ts';
 import type { ReadRow } from '../../core/dispatch/decode-picked-messages.ts';
 import type { RateMeter } from '../../core/dispatch/rate-meter.ts';
 import type { DataPartitionState } from '../../core/groups/data-partition-state.ts';
@@ -48,6 +49,8 @@ export interface QuerySource {
         | 'workers'
       >
     | undefined;
+  /** This node's replica of the catalog. It may lag behind. */
+  readonly catalog: CatalogReplica;
   /** The time that the history covers, in ms, if a trim has left less than its age limit. */
   readonly shortHistoryMs?: number | undefined;
   readonly redelivered: Pick<RateMeter, 'rate'>;
@@ -88,6 +91,7 @@ export interface QuerySource {
 
 interface QueriedNode extends Pick<QuerySource, 'storage' | 'hooks' | 'now' | 'earliest'> {
   readonly after: After;
+  readonly catalog: { readonly log: CatalogReplica };
   readonly outage: string | undefined;
   readonly health: Pick<NodeHealth, 'delaying' | 'unlessStoreHangs'>;
   onChange(callback: () => void, partition: number): () => void;
@@ -128,6 +132,9 @@ export function querySourceOf(
     },
     get leader() {
       return runner.machine;
+    },
+    get catalog() {
+      return runtime.catalog.log;
     },
     get shortHistoryMs() {
       return runner.log.trimmed > 0 ? runner.log.span.shortenedTo(runtime.now) : undefined;

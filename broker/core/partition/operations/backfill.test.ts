@@ -1,6 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { Entry } from '../../../../proto/log/protobuf-types.ts';
+import { CatalogState } from '../../catalog/catalog-state.ts';
 import type { GroupDefinition } from '../../groups/group-definition.ts';
 import { defaultGroupOptions } from '../../groups/group-options.ts';
 import { applyOne, TestLeader } from '../test/test-leader.ts';
@@ -184,6 +185,27 @@ test('a topic purge waits for a running fill, and a later subscription gets noth
   leader.read();
   leader.store();
   assert.is(leader.state.groups.get(3)?.accepted, 0);
+});
+
+test('a fill and a seek wait until the catalog shows whether a topic was adopted as private', () => {
+  const catalog = { state: new CatalogState(), highWatermark: topic.catalogOffset };
+  const leader = new TestLeader({ catalog: () => catalog });
+  leader.request(applyOne({ type: 'defineTopic', definition: { ...topic, retentionMs: 60_000 } }));
+  publish(leader);
+  leader.request(applyOne({ type: 'define', definition: { ...subscription, filter: '#' } }));
+  assert.is(leader.state.filling.size, 1);
+
+  catalog.state.apply(topic.id, { topicDefined: { name: 't', options: { private: true } } });
+  catalog.highWatermark += 1;
+  leader.tick(1_000);
+  assert.equal([leader.state.filling.size, groupOf(leader)!.accepted], [0, 0]);
+
+  catalog.highWatermark -= 1;
+  leader.request({ type: 'seek', group: subscription.id, from: 0, time: 0, by: 'o' });
+  assert.is(leader.state.seeking.size, 1);
+  catalog.highWatermark += 1;
+  leader.tick(1_000);
+  assert.equal([leader.state.seeking.size, groupOf(leader)!.accepted], [0, 0]);
 });
 
 test.run();

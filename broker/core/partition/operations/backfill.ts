@@ -2,6 +2,7 @@ import { Entry, type IEntry, type IFilledMessage } from '../../../../proto/log/p
 import { messageSize } from '../../groups/data-partition-state.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import { orderFieldsOf } from '../../groups/order/order-index.ts';
+import { isHiddenByAdoption, lacksTopicChange } from '../../topics/adopted-topic-privacy.ts';
 import { skippableMessages } from '../../topics/skip-to-time-hint.ts';
 import type { InputOf } from '../input-and-effect-types.ts';
 import { LeaderPart } from '../leader-part.ts';
@@ -64,6 +65,10 @@ export class Backfill extends LeaderPart {
       this.#busy.delete(id);
       return;
     }
+    if (lacksTopicChange(this.leader.state, this.leader.catalog?.())) {
+      this.#retryLater(id);
+      return;
+    }
     const { highWatermark, logEnd } = this.leader.log;
     const suffix = this.leader.log.suffix();
     const kept = this.leader.retentionStarts();
@@ -90,11 +95,13 @@ export class Backfill extends LeaderPart {
         this.#busy.delete(id);
         this.#resume(id);
       },
-      () => {
-        this.#busy.delete(id);
-        this.tickAt = this.leader.now + retryMs;
-      },
+      () => this.#retryLater(id),
     );
+  }
+
+  #retryLater(id: number): void {
+    this.#busy.delete(id);
+    this.tickAt = this.leader.now + retryMs;
   }
 
   #matching(
@@ -111,6 +118,9 @@ export class Backfill extends LeaderPart {
       return [];
     }
     if (!state.subscriptionsOf(message.address).includes(group)) {
+      return [];
+    }
+    if (isHiddenByAdoption(state, this.leader.catalog?.(), group, message)) {
       return [];
     }
     const dueAt = (message.dueAt ?? 0) > earliest ? message.dueAt! : 0;

@@ -11,6 +11,7 @@ import { messageSize } from '../../groups/data-partition-state.ts';
 import type { DeliveryGroup, Seek } from '../../groups/delivery-group.ts';
 import { backlogStart, isSeekStalled } from '../../groups/group-seek.ts';
 import { orderFieldsOf } from '../../groups/order/order-index.ts';
+import { isHiddenByAdoption, lacksTopicChange } from '../../topics/adopted-topic-privacy.ts';
 import { skippableMessages } from '../../topics/skip-to-time-hint.ts';
 import type { InputOf } from '../input-and-effect-types.ts';
 import { LeaderPart } from '../leader-part.ts';
@@ -181,6 +182,10 @@ export class SeekHandler extends LeaderPart {
       this.resume(id);
       return;
     }
+    if (lacksTopicChange(this.leader.state, this.leader.catalog?.())) {
+      this.tickAt = this.leader.now + retryMs;
+      return;
+    }
     const rows = this.#withoutHoles(group, slice.rows, ownOffsets, knownEnd);
     if (rows !== undefined) {
       this.#append(group, this.#sliceOf(group, group.seek, rows), next, next >= group.seek.until);
@@ -213,7 +218,7 @@ export class SeekHandler extends LeaderPart {
 
   /**
    * Filters the log entries read for a seek: removes messages that the subscription's backfill
-   * skipped as past retention. Returns undefined if the stored message index must be read first.
+   * skipped. Returns undefined if the stored message index must be read first.
    */
   #withoutHoles(
     group: DeliveryGroup,
@@ -358,8 +363,8 @@ export class SeekHandler extends LeaderPart {
   }
 
   /**
-   * Adds a message to a seek's redelivery list (`again`), unless it has expired or its topic no
-   * longer keeps it.
+   * Adds a message to a seek's redelivery list (`again`), unless it has expired, or its topic no
+   * longer keeps it or has become private.
    */
   #add(
     { again, kept }: Slice,
@@ -370,7 +375,10 @@ export class SeekHandler extends LeaderPart {
     if (offset < (kept.get(message?.stream ?? 0) ?? Number.POSITIVE_INFINITY)) {
       return;
     }
-    const { earliest } = this.leader;
+    const { earliest, state } = this.leader;
+    if (isHiddenByAdoption(state, this.leader.catalog?.(), group, message!)) {
+      return;
+    }
     const expiresAt = message?.expiresAt ?? 0;
     const publishedAt = timestamp ?? 0;
     const { ttlMs } = group.definition;

@@ -224,6 +224,12 @@ export const MessageFields = {
   payloadText: optionalString({ description: 'With `payloadText=true`' }),
 };
 
+/** The field of a message that may have ended before it is read. */
+export const payloadDeleted = optionalBoolean({
+  description:
+    'true: the message was deleted, purged or replaced in its queue, or the queue was deleted. Its payload is then empty, and it has no headers',
+});
+
 /** The query fields that lists of queues, subscriptions and topics share. */
 export const overviewQuery = {
   search: optionalString({ maxLength: 512, description: listSearchHelp }),

@@ -9,6 +9,7 @@ import {
   optionalInteger,
   optionalString,
   PayloadText,
+  payloadDeleted,
   QueueName,
   TopicName,
 } from './common-schemas.ts';
@@ -73,6 +74,7 @@ export type FeedTicket = Static<typeof FeedTicket>;
 
 export const FeedMessage = component('FeedMessage', {
   ...MessageFields,
+  payloadDeleted,
   queue: optionalString({ description: 'The queue of the message, if it was sent to one' }),
   dueAt: Type.Optional(Instant),
 });

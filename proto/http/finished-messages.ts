@@ -6,6 +6,7 @@ import {
   MessageFields,
   oneOf,
   optionalString,
+  payloadDeleted,
 } from './common-schemas.ts';
 import { BrowsePage, BrowseQuery } from './messages.ts';
 
@@ -17,6 +18,7 @@ export type FinishedQuery = Static<typeof FinishedQuery>;
 
 export const FinishedMessage = component('FinishedMessage', {
   ...MessageFields,
+  payloadDeleted,
   state: oneOf(['acked', 'expired', 'dropped']),
   reason: optionalString({ description: 'Why the message was dropped' }),
   endedAt: optionalString({

@@ -16,6 +16,7 @@ import {
   optionInputs,
   PageQuery,
   PayloadText,
+  payloadDeleted,
   QueueName,
   SearchQuery,
   TopicName,
@@ -481,10 +482,14 @@ const event = exactObject({
     ['returned', 'postponed', 'due', 'redriven', 'again', 'acked', 'dead', 'expired', 'dropped'],
     'returned: a delivery ended without success; again: a seek delivers it once more',
   ),
-  by: optionalString({ description: 'The user who caused the event; absent if the node did' }),
+  by: optionalString({
+    description: 'The user who caused the event. Absent if the node did, or if you may not consume',
+  }),
   attempts: Type.Optional(Counter),
   reason: optionalString(),
-  error: optionalString({ description: 'The error text from the consumer' }),
+  error: optionalString({
+    description: 'The error text from the consumer. Without `consume`, only the reason of a reject',
+  }),
   dueAt: Type.Optional(Instant),
   movedTo: MovedTo,
 });
@@ -498,6 +503,7 @@ export const MessageStatusQuery = exactObject({
 export type MessageStatusQuery = Static<typeof MessageStatusQuery>;
 export const MessageStatus = component('MessageStatus', {
   ...MessageFields,
+  payloadDeleted,
   uuid: optionalString({
     description:
       'Unlike `id`, it never repeats after a restore or in another broker. Absent for a message that was stored below feature level 6',
@@ -528,7 +534,9 @@ export const MessageStatus = component('MessageStatus', {
         description: 'When the waiting message expires',
       }),
       leaseUntil: Type.Optional(Instant),
-      consumer: optionalString({ description: 'The consumer that has the lease' }),
+      consumer: optionalString({
+        description: 'The consumer that has the lease. Absent if you may not consume',
+      }),
       lastAttempt: optionalBoolean({
         description: 'If this lease fails, the message becomes a dead letter',
       }),

@@ -41,7 +41,10 @@ export const MessageEnd = component('MessageEnd', {
   id: Type.String(),
   state: oneOf(['acked', 'dead', 'expired', 'dropped']),
   reason: optionalString({ description: 'Why the message became a dead letter or was dropped' }),
-  error: optionalString({ description: "The last consumer's error text, for a dead letter" }),
+  error: optionalString({
+    description:
+      "The last consumer's error text, for a dead letter. Without `consume`, only the reason of a reject",
+  }),
   contentType: optionalString({
     description: 'The media type of the result. Absent if there is no result',
   }),

@@ -1,7 +1,7 @@
 import { decodeUtf8 } from '../../proto/shared/bytes.ts';
 import { onOneLine } from '../../proto/shared/text/json/json-format.ts';
 import { isJsonContent } from '../../proto/shared/text/json/json-scan.ts';
-import type { Delivery } from '../client/client.ts';
+import type { Delivery, MessageStatus } from '../client/client.ts';
 import { payloadBytes } from '../client/internal.ts';
 import { bytesText } from './number-text.ts';
 import { celeryTaskOf, unwrapPayload } from './unwrap-base64-json.ts';
@@ -24,10 +24,17 @@ export function isJson(text: string): boolean {
   }
 }
 
-export type Payload = Pick<Delivery, 'payload' | 'payloadBase64' | 'contentType'>;
+export type Payload = Pick<Delivery, 'payload' | 'payloadBase64' | 'contentType'> &
+  Pick<MessageStatus, 'payloadDeleted'>;
+
+/** Stands for the payload of a message that was deleted from its queue. */
+export const deletedPayloadText = '(deleted)';
 
 /** A payload for display: JSON on one line, text unchanged, and other bytes as their size. */
 export function payloadText(message: Payload): string {
+  if (message.payloadDeleted) {
+    return deletedPayloadText;
+  }
   const bytes = payloadBytes(message);
   if (message.payloadBase64 === undefined) {
     return onOneLine(decodeUtf8(bytes));

@@ -139,7 +139,7 @@ test('a queue that is deleted while it is watched ends its feed, when the rest w
     const waiting = refusalOf(poll(rig, { cursor: rest.cursor, waitMs: 60_000 }));
     await rig.router.deleteQueue(ann, 'orders', { ifEmpty: false });
     assert.is(await waiting, 'queue_not_found');
-    assert.equal(texts(await poll(rig, { cursor })), ['last']);
+    assert.equal([texts(rest), texts(await poll(rig, { cursor }))], [['last'], ['']]);
     assert.is(await refusalOf(poll(rig, {})), 'queue_not_found');
     await rig.router.createQueue(ann, 'orders', { shared: true });
     assert.is(

@@ -9,6 +9,7 @@ import {
 } from '../../core/catalog/access/reader-permissions.ts';
 import { authorized } from '../../core/catalog/access/require-access.ts';
 import { isAllowed } from '../../core/catalog/access/resource-access.ts';
+import { isPayloadDeleted } from '../../core/groups/deleted-payloads.ts';
 import {
   evenPrivate,
   formatLevels,
@@ -25,7 +26,7 @@ import {
 import { withinTime } from '../../runtime/time/clock.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import { formatCursor, parseCursor } from '../lists/cursor.ts';
-import { storedMessage } from '../messages/read-messages.ts';
+import { deletedContent, storedMessage } from '../messages/read-messages.ts';
 import type { FeedMessage, FeedOf, FeedQuery, FeedView } from './feed-types.ts';
 
 /**
@@ -196,7 +197,7 @@ export async function pollFeed(
       feed.subject.kind === 'subscription' ? 'subscription_not_found' : 'queue_not_found';
     throw new BrokerError(code, { detail: 'It was deleted while it was watched.' });
   }
-  const messages = page.entries.map((entry) => feedMessage(feed.subject, entry));
+  const messages = page.entries.map((entry) => feedMessage(catalog, feed.subject, entry));
   return { cursor: cursorOf(feed, page.next), messages, dropped: page.dropped, gap: page.gap };
 }
 
@@ -273,10 +274,29 @@ function mayWait(feed: FeedBuffer): void {
   throw new BrokerError('limit_reached', { detail, retryAfterMs: 1_000 });
 }
 
-function feedMessage(subject: FeedSubject, { partition, offset, entry }: FeedEntry): FeedMessage {
+/**
+ * Whether a queue's message was deleted since it was buffered. This node may have become a follower
+ * meanwhile. If it has no replica any more, it cannot know, and the message counts as deleted.
+ */
+function isDeleted(
+  { runtime, state }: CatalogService,
+  queue: number,
+  { partition, offset }: FeedEntry,
+): boolean {
+  const replica = runtime.runner(partition)?.log.state;
+  return !replica || !state.queueById(queue) || isPayloadDeleted(replica, queue, offset);
+}
+
+function feedMessage(
+  catalog: CatalogService,
+  subject: FeedSubject,
+  buffered: FeedEntry,
+): FeedMessage {
+  const { partition, offset, entry } = buffered;
   const { address, dueAt } = entry.message!;
   return {
     ...storedMessage(partition, offset, entry),
+    ...(subject.kind === 'queue' && isDeleted(catalog, subject.group, buffered) && deletedContent),
     queue: address ? undefined : subject.name,
     dueAt: dueAt || undefined,
   };

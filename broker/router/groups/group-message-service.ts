@@ -224,7 +224,7 @@ export class GroupMessageService implements GroupCalls {
         by: actor.user,
       });
       if (reply.type === 'refused' && reply.refused === 'message_not_found') {
-        const detail = `Message ${id} has ended already. Its payload stays readable until it leaves the history.`;
+        const detail = `Message ${id} has ended already. An acked or expired message stays readable until it leaves the history.`;
         throw new BrokerError(reply.refused, { detail });
       }
       expectReply('done', reply);

@@ -117,6 +117,8 @@ export interface StoredMessage extends MessageContent {
   readonly mark?: number | undefined;
   /** For the copy of a dead letter: the UUID of the message that died. */
   readonly origin?: string | undefined;
+  /** The message was deleted from its queue, so its payload and headers are left out. */
+  readonly payloadDeleted?: true | undefined;
 }
 
 export interface Delivery extends StoredMessage {

@@ -218,4 +218,26 @@ test('finished messages are shown only to users who may read the queue', () =>
     );
   }));
 
+test('the samples of a diagnosis leave out deleted messages', () =>
+  withRuntime(async (rig) => {
+    const { router, runtime } = rig;
+    await router.createQueue(ann, 'q', {});
+    await send(rig, 1, { queue: 'q' }, 'failing');
+    const [deleted] = await send(rig, 1, { queue: 'q' }, 'hunter2');
+    await send(rig, 1, { queue: 'q' }, 'failing');
+    const { id } = runtime.catalog.log.state.queues.get('q')!;
+    const runner = runtime.runner(partitionOfQueue('q', 3))!;
+    const sample = async () =>
+      JSON.stringify(await runtime.query(runner, { type: 'failureSample', group: id, share: 1 }));
+
+    const [first, , last] = await receive(rig, 3);
+    const reject = [first!, last!].map((lease) => ({ lease, reason: 'bad' }));
+    await router.queues.settle(ann, 'q', { ...noLeases, reject });
+    assert.match(await sample(), 'hunter2');
+
+    await router.queues.deleteMessage(ann, 'q', (deleted as { id: string }).id);
+    assert.match(await sample(), 'failing');
+    assert.not.match(await sample(), 'hunter2');
+  }));
+
 test.run();

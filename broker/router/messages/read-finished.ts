@@ -1,8 +1,9 @@
+import { isDeletion } from '../../core/groups/deleted-payloads.ts';
 import type { MessageEnd } from '../../runtime/queries/partition-query-types.ts';
 import type { RoutingTarget } from '../catalog-service.ts';
 import type { SearchedPage } from '../lists/list-types.ts';
 import type { BrowseMessages, StoredMessage } from './message-types.ts';
-import { messageOfRow, pageOfGroup } from './read-messages.ts';
+import { deletedContent, messageOfRow, pageOfGroup } from './read-messages.ts';
 
 export type FinishedQuery = Pick<BrowseMessages, 'search' | 'limit' | 'cursor'>;
 
@@ -25,13 +26,14 @@ export async function readFinished(
   signal?: AbortSignal,
 ): Promise<FinishedPage> {
   const { search } = query;
-  const { id: group, createdAt } = target.record;
+  const { id: group, createdAt, kind } = target.record;
   const page = await pageOfGroup(target, query, {
     kind: 'f',
     ask: (port, from, until) =>
       port.query({ type: 'finished', group, from, until, search }, signal),
     toItem: (partition, { offset, bytes, ...end }) => ({
       ...messageOfRow(partition, { offset, bytes }),
+      ...(kind === 'queue' && isDeletion(end) && deletedContent),
       ...end,
     }),
   });

@@ -12,6 +12,7 @@ import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
 import { jobOwnerOf } from '../../core/dedup/unique-job-ids.ts';
 import type { ReadRow } from '../../core/dispatch/decode-picked-messages.ts';
 import { isMoveKey } from '../../core/groups/dead-letter-move-rules.ts';
+import { isDeletion } from '../../core/groups/deleted-payloads.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import { parseFilter, withoutPrivatePrefix } from '../../core/routing/topic-filter.ts';
 import type {
@@ -19,6 +20,7 @@ import type {
   BrowseState,
   PageLimits,
   PageOf,
+  StatusInGroup,
   TopicSelection,
 } from '../../runtime/queries/partition-query-types.ts';
 import type { CatalogService, RoutingTarget } from '../catalog-service.ts';
@@ -34,6 +36,7 @@ import type {
   MessageStatus,
   StoredMessage,
 } from './message-types.ts';
+import { errorForSender } from './read-results.ts';
 
 export function storedMessage(partition: number, offset: number, entry: IEntry): StoredMessage {
   const message = entry.message!;
@@ -59,6 +62,14 @@ export function storedMessage(partition: number, offset: number, entry: IEntry):
     origin: message.origin || originWithoutNonce(message),
   };
 }
+
+/** Replaces the content of a message that was deleted from its queue. */
+export const deletedContent = {
+  payload: new Uint8Array(0),
+  contentType: 'application/octet-stream',
+  headers: [],
+  payloadDeleted: true,
+} as const satisfies Partial<StoredMessage>;
 
 const optionsOf = ({ lane, retry }: IMessage) =>
   lane || retry ? decodeOptions(deliveryOptions, { ...retry, priority: lane }) : undefined;
@@ -401,34 +412,55 @@ export async function readMessageStatus(
     throw new BrokerError('message_not_found');
   }
   const uuid = toMessageUuid(id, mark ?? 0);
-  if (name !== id && name.toLowerCase() !== uuid) {
-    const detail =
-      'This id is from another broker, or its message was lost in a restore or a recovery.';
-    throw new BrokerError('message_not_found', { detail });
-  }
+  requireSameMessage(name, id, uuid);
   const isShown = isVisibleTo(catalog.state, actor);
   const isSeen = ({ kind, name }: (typeof groups)[number]) => {
     const record = catalog.records(kind).get(name);
     return record === undefined || isShown(record);
   };
-  // Progress comes from the consumer, so it has the readers of a result and not those of the
-  // message.
   const withPermissions = (group: (typeof groups)[number]) => {
     const record = catalog.records(group.kind).get(group.name);
     const can = (action: AccessAction) =>
       record !== undefined && isAllowed(catalog.state, actor, action, record);
-    return !group.progress || can('browse') || (isSender && !address && can('send'))
-      ? group
-      : { ...group, progress: undefined };
+    return can('browse') ? group : withoutConsumers(group, isSender && !address && can('send'));
   };
   const shown = groups.filter(isSeen).map(withPermissions);
   const isUnique = catalog.state.queueById(stream ?? 0)?.options.dedupUntil === 'end';
   const unique = isUnique && { dedupId: entry.message!.dedupId ?? '' };
+  const isDeleted = !address && (source === deleted || groups.some(isDeletion));
   return {
     ...storedMessage(port.partition, offset, entry),
+    ...(isDeleted && deletedContent),
     ...(mark && { uuid }),
     ...unique,
     ...(address && { hiddenSubscriptions: groups.length - shown.length }),
     groups: shown,
+  };
+}
+
+/** Throws `message_not_found` if `name` is the UUID of another message that had this id. */
+function requireSameMessage(name: string, id: string, uuid: string): void {
+  if (name !== id && name.toLowerCase() !== uuid) {
+    const detail =
+      'This id is from another broker, or its message was lost in a restore or a recovery.';
+    throw new BrokerError('message_not_found', { detail });
+  }
+}
+
+/**
+ * A message's state for a caller who may not consume its queue or subscription. It names no
+ * consumer and none of their errors. Progress and the reason of a reject have the readers of a
+ * result.
+ */
+function withoutConsumers(group: StatusInGroup, mayReadResult: boolean): StatusInGroup {
+  return {
+    ...group,
+    consumer: undefined,
+    progress: mayReadResult ? group.progress : undefined,
+    events: group.events?.map((event) => ({
+      ...event,
+      by: undefined,
+      error: mayReadResult ? errorForSender(event) : undefined,
+    })),
   };
 }

@@ -2,7 +2,11 @@ import { EndsRequest } from '../../../proto/http/wait-for-result-schemas.ts';
 import { hashText } from '../../../proto/log/partition-hash.ts';
 import { type Actor, may } from '../../core/catalog/access/authorize.ts';
 import { formatMessageId, parseMessageId } from '../../core/routing/message-id.ts';
-import type { EndReport, MessageOrigin } from '../../runtime/queries/partition-query-types.ts';
+import type {
+  EndReport,
+  MessageEnd,
+  MessageOrigin,
+} from '../../runtime/queries/partition-query-types.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import { checkFields, invalidField } from '../input-checks.ts';
 import type { PartitionPort } from '../partition-ports.ts';
@@ -109,7 +113,7 @@ async function shownTo(
     }
     const id = formatMessageId(partition, report.offset);
     if (typeof end === 'object') {
-      ends.push({ id, ...end });
+      ends.push({ id, ...endShownTo(catalog, actor, report.origin, end) });
     } else {
       refused.push({ id, error: end === 'result_gone' ? resultGone(report) : notFound });
     }
@@ -128,6 +132,24 @@ async function shownTo(
     ...(progress.length > 0 && { progress: Object.fromEntries(progress) }),
   } satisfies Ends;
 }
+
+function endShownTo(
+  { state }: CatalogService,
+  actor: Actor,
+  origin: MessageOrigin | undefined,
+  end: MessageEnd,
+): MessageEnd {
+  const queue = state.queueById(origin?.queue ?? 0);
+  const isWhole = end.error === undefined || (queue !== undefined && may(actor, 'browse', queue));
+  return isWhole ? end : { ...end, error: errorForSender(end) };
+}
+
+/**
+ * The error that a sender without `consume` may read. A consumer writes the reason of a reject for
+ * the sender. Any other error is an exception, which may quote the data of others.
+ */
+export const errorForSender = ({ reason, error }: Pick<MessageEnd, 'reason' | 'error'>) =>
+  reason === 'rejected' ? error : undefined;
 
 /**
  * Whether the caller may read the queue's messages, or sent this one and may still send. A service

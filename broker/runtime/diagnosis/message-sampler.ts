@@ -1,12 +1,15 @@
 // The one reader of samples, for failed, waiting and running messages. It is throttled, and
 // everything it does has a limit.
+
 import { spreadIndexes } from '../../core/diagnosis/failures/failure-sample-types.ts';
 import { traitsOf } from '../../core/diagnosis/traits/message-traits.ts';
 import type { SampledSend } from '../../core/diagnosis/waits/waiting-and-running-sample.ts';
+import { isPayloadDeleted } from '../../core/groups/deleted-payloads.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { belongsTo, historyFrom } from '../messages/scan-group-history.ts';
 import type { QuerySource } from '../queries/query-source.ts';
 import { TimeSlicedReader } from '../queries/time-sliced-reader.ts';
+import { movedDeadLettersOf } from './count-causes.ts';
 
 /**
  * The most that one comparison reads. The partitions of a subscription divide it, and so do the
@@ -52,8 +55,8 @@ export class MessageSampler {
 
   /**
    * Reads messages in the order of the log, until a limit is reached. An offset is missing from the
-   * result if it was not read. It maps to undefined if its message is not `isOwn`, and belongs to
-   * another subscription.
+   * result if it was not read. It maps to undefined if its message was deleted, or is not `isOwn`
+   * and belongs to another subscription.
    */
   async read(offsets: readonly number[], isOwn = (_offset: number) => false) {
     const messages = new Map<number, ReadMessage | undefined>();
@@ -63,7 +66,8 @@ export class MessageSampler {
     for await (const { offset, entry } of this.#reader.entries(offsets)) {
       const { message, timestamp } = entry;
       const belongs = message && (isOwn(offset) || belongsTo(this.#source, this.#group, message));
-      const traits = belongs ? await this.#source.timeSlicer.finish(traitsOf(message)) : undefined;
+      const isRead = belongs && !this.#isDeleted(offset);
+      const traits = isRead ? await this.#source.timeSlicer.finish(traitsOf(message)) : undefined;
       const times = { sentAt: timestamp ?? 0, dueAt: message?.dueAt ?? 0 };
       messages.set(offset, traits && { ...traits, ...times, priority: message?.lane ?? 0 });
       this.#lengthLeft -= traits ? traits.terms.length + traits.unread.join().length : 0;
@@ -72,6 +76,16 @@ export class MessageSampler {
       }
     }
     return messages;
+  }
+
+  /** A dead letter that has lately moved still counts as a failure of its queue. */
+  #isDeleted(offset: number): boolean {
+    const group = this.#group;
+    return (
+      !group.isSubscription &&
+      isPayloadDeleted(this.#source.log.state, group.id, offset) &&
+      !movedDeadLettersOf(this.#source, group)?.letters.some((one) => one.offset === offset)
+    );
   }
 
   /**

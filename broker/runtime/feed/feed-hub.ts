@@ -122,7 +122,7 @@ export class FeedHub {
     }
   }
 
-  /** Ends the live feed of a deleted group. Its remaining messages can still be read. */
+  /** Ends the live feed of a deleted group. Its remaining messages are still listed. */
   groupRemoved(group: number): void {
     this.#byGroup.get(group)?.finish();
   }

@@ -1,5 +1,6 @@
 import { Entry, Outcome } from '../../../proto/log/protobuf-types.ts';
 import type { ReadRow } from '../../core/dispatch/decode-picked-messages.ts';
+import { isDeletion } from '../../core/groups/deleted-payloads.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { historyStartOf } from '../../core/log/history-start.ts';
 import type { FinishedRow, QueryOf, QueryResults } from '../queries/partition-query-types.ts';
@@ -62,19 +63,26 @@ async function foundAmong(
 ) {
   const found: FinishedRow[] = [];
   for (const row of rows) {
-    if (!isOwnRow(source, group.id, row)) {
+    // A trim during the read forgets the outcome, and a deleted message would seem acked.
+    if (row.offset < source.log.state.trimmed || !isOwnRow(source, group.id, row)) {
       continue;
     }
-    const finished = {
-      offset: row.offset,
-      bytes: row.bytes,
-      ...endOfOutcome(outcomeOf(group, row)),
-    };
-    if (await isFound(row, { reason: finished.reason ?? finished.state })) {
+    const end = endOfOutcome(outcomeOf(group, row));
+    const isDeleted = !group.isSubscription && isDeletion(end);
+    const bytes = isDeleted ? withoutContent(row.bytes) : row.bytes;
+    const finished = { offset: row.offset, bytes, ...end };
+    if (await isFound(finished, { reason: finished.reason ?? finished.state })) {
       found.push(finished);
     }
   }
   return found;
+}
+
+/** Removes the payload and the headers from a message's entry, so that no search finds them. */
+function withoutContent(bytes: Uint8Array): Uint8Array {
+  const { timestamp, message } = Entry.decode(bytes);
+  const rest = { ...message, payload: null, contentType: null, headers: [] };
+  return Entry.encode({ timestamp, message: rest }).finish();
 }
 
 const outcomeOf = (group: DeliveryGroup, { offset }: ReadRow): number =>

@@ -1,6 +1,7 @@
 import { Entry, type IMessage } from '../../../proto/log/protobuf-types.ts';
 import { may } from '../../core/catalog/access/authorize.ts';
 import type { ReadRow } from '../../core/dispatch/decode-picked-messages.ts';
+import { isPayloadDeleted } from '../../core/groups/deleted-payloads.ts';
 import type { QueryOf } from '../queries/partition-query-types.ts';
 import type { QuerySource } from '../queries/query-source.ts';
 import { rowsBackwards } from '../topics/topic-pages.ts';
@@ -61,6 +62,7 @@ function isShown(
   const queue = log.state.groups.get(stream ?? 0)?.definition;
   return (
     queue !== undefined &&
+    !isPayloadDeleted(log.state, queue.id, offset) &&
     may(shownTo, 'browse', { name: queue.name, owner: queue.owner, options: queue })
   );
 }

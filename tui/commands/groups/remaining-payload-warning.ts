@@ -3,12 +3,15 @@ import type { CommandContext } from '../command.ts';
 
 /**
  * Says what remains of deleted messages, and for how long. A subscription shares its messages with
- * their topics, so it deletes no payload at all.
+ * their topics, so it deletes no payload at all. A queue leaves nothing readable.
  */
 export async function warnRetainedPayloads(
   kind: 'queue' | 'subscription' | 'topic',
   context: CommandContext,
 ): Promise<void> {
+  if (kind === 'queue') {
+    return;
+  }
   // The deletion has succeeded, so a failure here must not fail the command.
   const settings = await (await context.client())
     .clusterSettings(context.call)
@@ -17,7 +20,6 @@ export async function warnRetainedPayloads(
     ? `for up to ${durationText(settings.historyMs)}`
     : 'until that is trimmed';
   const sentences = {
-    queue: `Deleted payloads stay readable in the history ${time}.`,
     subscription: `Deleted payloads stay readable in their topics, and in the history ${time}.`,
     topic: `Deleted payloads stay readable in subscriptions that hold them, and in the history ${time}.`,
   };

@@ -125,10 +125,7 @@ test('a repaired job keeps its id for its sender, or the command says first that
     assert.match(redriven.out, '3 dead letters of queue q ready again, 2 without a dedup id.');
     for (const dedupId of ['a', 'b']) {
       const { rows, err } = await run(`queue cancel q ${dedupId} --context bob`);
-      assert.equal(
-        [rows[0].cancelled.length, err.trim()],
-        [1, 'Deleted payloads stay readable in the history for up to 1h.'],
-      );
+      assert.equal([rows[0].cancelled.length, err.trim()], [1, '']);
     }
   }));
 
@@ -149,14 +146,13 @@ test('correcting a waiting message of a full queue drops no other', () =>
     );
   }));
 
-test('a second deletion says that the payload remains, and a token is told which option it may not change', () =>
+test('a deleted message shows no payload, a second deletion says that it has ended, and a token is told which option it may not change', () =>
   withCommands(async ({ run, url }) => {
     await run('queue create q --private');
     const [{ id }] = (await run('queue send q 1')).rows;
-    assert.match(
-      (await run(`queue delete q ${id} --yes`)).err,
-      'stay readable in the history for up to 1h',
-    );
+    assert.is((await run(`queue delete q ${id} --yes`)).err, '');
+    assert.match((await run(`message status ${id}`, onTerminal)).out, /payload +\(deleted\)/);
+    assert.match((await run('queue browse q --state finished', onTerminal)).out, '(deleted)');
     assert.match((await run(`queue delete q ${id} --yes`, onTerminal)).err, 'has ended already');
     const [{ token }] = (await run('token create app --admin')).rows;
     await using chasqui = await connect({ nodes: url, token });

@@ -4,7 +4,6 @@ import { stateWord } from '../../text/postponement-text.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { confirmFlag, planOnce } from '../confirm.ts';
-import { warnRetainedPayloads } from '../groups/remaining-payload-warning.ts';
 import { one, optional, text as textOption } from '../option.ts';
 import { text } from '../print/output-view.ts';
 
@@ -99,9 +98,7 @@ async function cancelCounted(args: CancelArguments, prefix: string, context: Com
 
   await context.confirm();
   const { queues } = await context.client();
-  const result = await queues.cancelPrefix(args.name, prefix, { ...context.call, below });
-  await warnRetainedPayloads('queue', context);
-  return result;
+  return queues.cancelPrefix(args.name, prefix, { ...context.call, below });
 }
 
 export const cancel = defineCommand({
@@ -139,12 +136,6 @@ export const cancel = defineCommand({
       return cancelCounted(args, prefix, context);
     }
 
-    const result = await (await context.client())
-      .queue(args.name)
-      .cancel(args.dedupId!, context.call);
-    if (result.cancelled.length > 0) {
-      await warnRetainedPayloads('queue', context);
-    }
-    return result;
+    return (await context.client()).queue(args.name).cancel(args.dedupId!, context.call);
   },
 });

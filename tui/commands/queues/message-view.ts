@@ -29,7 +29,8 @@ export const messageDetails = (
   ...optionDetails(deliveryOptions, message),
   [
     'type',
-    message.payloadBase64 === undefined && message.contentType === 'application/json'
+    'payloadDeleted' in message ||
+    (message.payloadBase64 === undefined && message.contentType === 'application/json')
       ? undefined
       : message.contentType,
   ],

@@ -12,7 +12,7 @@ import { factLines } from '../terminal/labelled-values.ts';
 import { type Line, span } from '../terminal/styled-line.ts';
 import { decodeActions } from './decode-action.ts';
 import { historyLines } from './message-history.ts';
-import { keyOrderText, type ShownMessage } from './message-model.ts';
+import { deletedRefusal, keyOrderText, type ShownMessage } from './message-model.ts';
 import {
   contentOf,
   formatsOf,
@@ -34,7 +34,7 @@ export type MessageActions = (
 /** The actions that copy, save, page and pipe a payload. */
 export function payloadActions(screen: Screen, message: ShownMessage): ScreenAction[] {
   const { id, bytes } = message;
-  return exportActions(screen, {
+  const actions = exportActions(screen, {
     name: id,
     fileName: `message-${id}.${{ JSON: 'json', 'JSON from base64': 'txt', text: 'txt', bytes: 'bin' }[formatsOf(message)[0]]}`,
     bytes: () => bytes,
@@ -44,6 +44,8 @@ export function payloadActions(screen: Screen, message: ShownMessage): ScreenAct
       return json === undefined ? content.bytes : Buffer.from(`${prettyJson(json.toString())}\n`);
     },
   });
+  const refusal = deletedRefusal(message);
+  return refusal ? actions.map((action) => ({ ...action, refusal })) : actions;
 }
 
 /** The lines above a payload: the message's history, then its key, headers and other facts. */
@@ -62,7 +64,9 @@ export function messageHeadLines(
     Order: keyOrderText(message) || undefined,
     Options: optionSummary(deliveryOptions, { ...message }) || undefined,
     Headers: Object.entries(headers).map(([name, value]) => `${name}: ${value}`),
-    Payload: `${contentType}, ${bytesText(bytes.length)}, shown ${shown}`,
+    Payload: message.payloadDeleted
+      ? 'deleted, and so are the headers'
+      : `${contentType}, ${bytesText(bytes.length)}, shown ${shown}`,
   };
   return [...historyLines(screen, message, width), [], ...factLines(facts, width), []];
 }

@@ -432,7 +432,7 @@ const sizeColumn: ListColumn<ShownMessage> = {
   title: 'size',
   align: 'right',
   drop: 4,
-  text: ({ bytes }) => bytesText(bytes.length),
+  text: ({ bytes, payloadDeleted }) => (payloadDeleted ? '' : bytesText(bytes.length)),
   token: () => 'muted',
 };
 

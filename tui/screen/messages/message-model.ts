@@ -76,6 +76,10 @@ export const isLeaderless = ({ why }: Queue | Subscription): boolean =>
 export const delayedCount = ({ counts, retrying = 0 }: Queue | Subscription): number =>
   counts.scheduled - retrying;
 
+/** The reason why a key that needs the payload does nothing. False if the payload exists. */
+export const deletedRefusal = ({ payloadDeleted }: ShownMessage): string | false =>
+  payloadDeleted === true && 'This message was deleted, and its payload cannot be read.';
+
 /** The last error of a message's consumer, in one line and without its stack. */
 export const errorOf = ({ error = '' }: ShownMessage): string =>
   withoutStackFrames(error).trimStart().split('\n', 1)[0]!;

@@ -1,8 +1,10 @@
 // Draws payloads. JSON is never parsed into values, because that would round long numbers.
+
 import { prettyJson } from '../../../proto/shared/text/json/json-format.ts';
 import { jsonTokensOf } from '../../../proto/shared/text/json/json-scan.ts';
 import { type DecodedPayload, decodingText } from '../../payloads/decode-payload.ts';
 import { isJsonDocument, isText } from '../../payloads/detect-text.ts';
+import { deletedPayloadText } from '../../text/payload-text.ts';
 import { celeryTaskOf, unwrapPayload } from '../../text/unwrap-base64-json.ts';
 import type { LazyLines } from '../lists/text-pane.ts';
 import type { Size } from '../terminal/areas-and-borders.ts';
@@ -126,8 +128,12 @@ const tokensMax = 2_000;
 const valueLengthMax = 600;
 const knownFields = new WeakMap<Buffer, PayloadFields>();
 
+const deletedFields: PayloadFields = new Map([['', deletedPayloadText]]);
+
 export const fieldsOf = (message: ShownMessage): PayloadFields =>
-  decodedRowOf(message)?.fields ?? plainFieldsOf(message);
+  message.payloadDeleted
+    ? deletedFields
+    : (decodedRowOf(message)?.fields ?? plainFieldsOf(message));
 
 function plainFieldsOf(content: Content): PayloadFields {
   const { bytes } = content;

@@ -13,6 +13,7 @@ import type { ScreenAction } from '../page.ts';
 import { type CommandUse, commandAction, runCommandForm } from '../run-command-form.ts';
 import type { Screen } from '../screen.ts';
 import type { GroupName, ShownMessage } from './message-model.ts';
+import { deletedRefusal } from './message-model.ts';
 import { isBinary } from './payload-rendering.ts';
 
 type NamedMessage = Pick<ShownMessage, 'id' | 'publishedAt'>;
@@ -265,9 +266,11 @@ async function copyOf(
 }
 
 function editRefusal(messages: readonly ShownMessage[]): string | false {
+  if (messages.length !== 1) {
+    return false;
+  }
   return (
-    messages.length === 1 &&
-    isBinary(messages[0]!) &&
-    'A binary payload cannot be edited here. w saves it as a file.'
+    deletedRefusal(messages[0]!) ||
+    (isBinary(messages[0]!) && 'A binary payload cannot be edited here. w saves it as a file.')
   );
 }

@@ -77,8 +77,11 @@ async function saveNow(
   job?: BackgroundJob,
 ): Promise<void> {
   const ids = new Set<string>();
+  let deleted = 0;
   async function* chunks(): AsyncGenerator<string> {
     for await (const page of selection.pages(signal)) {
+      const readable = page.filter(({ payloadDeleted }) => !payloadDeleted);
+      deleted += page.length - readable.length;
       for (const { id } of page) {
         ids.add(id);
       }
@@ -87,7 +90,7 @@ async function saveNow(
           `A file takes at most ${commaCountText(savedMax, 'message')}. Narrow the list with /.`,
         );
       }
-      yield page.map(encodeSavedLine).join('');
+      yield readable.map(encodeSavedLine).join('');
 
       if (job !== undefined) {
         const { total = 0 } = selection;
@@ -100,9 +103,13 @@ async function saveNow(
   await writePrivateFile(save.path, chunks(), signal);
   save.ids = ids;
 
-  const leftOut = selection.leftOut(ids);
+  const reasons = [
+    deleted > 0 && commaCountText(deleted, 'deleted message'),
+    selection.leftOut(ids),
+  ];
+  const leftOut = reasons.filter(Boolean).join(', and ') || undefined;
   // A message that left the list before its page was fetched cannot be counted.
   const none = selection.isFetched ? 'none that stayed in the list' : 'none';
-  const text = `Saved ${commaCountText(ids.size, 'message')}, left out ${leftOut ?? none}: ${save.path}`;
+  const text = `Saved ${commaCountText(ids.size - deleted, 'message')}, left out ${leftOut ?? none}: ${save.path}`;
   screen.activity.report(leftOut === undefined ? 'ok' : 'note', text);
 }

@@ -143,6 +143,9 @@ function storedFields(message: StoredMessage): string {
   if (message.options) {
     text += optionalFields(message.options);
   }
+  if (message.payloadDeleted) {
+    text += ',"payloadDeleted":true';
+  }
   if (message.retain) {
     text += ',"retain":true';
   }

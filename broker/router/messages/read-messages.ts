@@ -75,6 +75,8 @@ const optionsOf = ({ lane, retry }: IMessage) =>
   lane || retry ? decodeOptions(deliveryOptions, { ...retry, priority: lane }) : undefined;
 
 const deadIdHeader = `${deadHeaderPrefix}id`;
+/** The header with a worker's error. The copy of a dead letter may count as its sender's. */
+const deadErrorHeader = `${deadHeaderPrefix}error`;
 
 /**
  * The UUID of the dead letter that a message is a copy of, if that letter has no term nonce. Only
@@ -408,7 +410,8 @@ export async function readMessageStatus(
   });
   const sent = { stream: stream ?? 0, sender: jobOwnerOf(entry.message!), sentAt: entry.timestamp };
   const isSender = actor.scope === undefined && isSentBy(catalog.state, actor, sent);
-  if (!isSender && !may(actor, 'browse', source, withoutPrivatePrefix(address ?? ''))) {
+  const isReader = may(actor, 'browse', source, withoutPrivatePrefix(address ?? ''));
+  if (!isSender && !isReader) {
     throw new BrokerError('message_not_found');
   }
   const uuid = toMessageUuid(id, mark ?? 0);
@@ -428,8 +431,10 @@ export async function readMessageStatus(
   const isUnique = catalog.state.queueById(stream ?? 0)?.options.dedupUntil === 'end';
   const unique = isUnique && { dedupId: entry.message!.dedupId ?? '' };
   const isDeleted = !address && (source === deleted || groups.some(isDeletion));
+  const message = storedMessage(port.partition, offset, entry);
   return {
-    ...storedMessage(port.partition, offset, entry),
+    ...message,
+    headers: message.headers.filter(({ name }) => isReader || name !== deadErrorHeader),
     ...(isDeleted && deletedContent),
     ...(mark && { uuid }),
     ...unique,

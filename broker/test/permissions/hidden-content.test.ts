@@ -1,11 +1,13 @@
 // The content that a reader must not get although it may use the route: the errors of another
 // user's workers, deleted messages, and the earlier messages of a topic that became private.
+
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { partitionOfTopicMessage } from '../../../proto/log/partition-hash.ts';
+import { deadHeaderPrefix } from '../../../proto/options.ts';
 import { type MqttNode, testsOnOneNode } from '../mqtt/mqtt-node.ts';
 import { waitUntil } from '../rig/wait-until.ts';
-import { grantPath, Person, signUp } from './people.ts';
+import { Person, signUp } from './people.ts';
 
 const onNode = testsOnOneNode();
 
@@ -37,8 +39,7 @@ async function publishingToken(node: MqttNode, user: Person): Promise<Person> {
 
 onNode("a sender without consume gets a reject's reason, and no other error", async (node) => {
   const [owner, sender] = [await signUp(node, 'owner'), await signUp(node, 'sender')];
-  await ok(owner, 'POST', '/queues', { name: 'jobs', private: true, maxAttempts: 2 });
-  await node.call('PUT', grantPath('sender', 'jobs'), { rights: ['publish'] });
+  await ok(owner, 'POST', '/queues', { name: 'jobs', maxAttempts: 2 });
   const views = (reader: Person, id: string, dedupId: string) =>
     Promise.all([
       textOf(reader, 'GET', `/messages/${id}/end`),
@@ -73,11 +74,19 @@ onNode("a sender without consume gets a reject's reason, and no other error", as
   assert.not.match(await textOf(sender, 'GET', `/messages/${leased}`), 'host-7');
 });
 
+onNode("a sender without consume gets no error from a dead letter's copy", async (node) => {
+  const [owner, sender] = [await signUp(node, 'keeper'), await signUp(node, 'forwarder')];
+  await ok(owner, 'POST', '/queues', { name: 'inbox' });
+  const headers = { [`${deadHeaderPrefix}error`]: 'exception', note: 'kept' };
+  const path = `/messages/${await send(sender, 'inbox', '', { headers })}`;
+  assert.equal((await ok(owner, 'GET', path)).headers, headers);
+  assert.equal((await ok(sender, 'GET', path)).headers, { note: 'kept' });
+});
+
 onNode("a topic's reader gets no errors of a subscription that it only sees", async (node) => {
   const [owner, reader] = [await signUp(node, 'subscriber'), await signUp(node, 'reader')];
   await ok(owner, 'POST', '/topics', { name: 'news' });
-  await ok(owner, 'PUT', '/subscriptions/audit', { filter: 'news/#', private: true });
-  await node.call('PUT', grantPath('reader', 'audit'), { rights: ['watch'] });
+  await ok(owner, 'PUT', '/subscriptions/audit', { filter: 'news/#' });
   await reader.publish('news/a', 'hello');
   await settle(owner, '/subscriptions/audit', 'reject', { reason: 'internal note' });
 

@@ -13,6 +13,7 @@ import { BrokerError } from '../../core/broker-error.ts';
 import { InvalidFields, issuesMax, type ValidationIssue } from '../../router/input-checks.ts';
 import type { ListenerContext } from '../listener.ts';
 import { thoroughValidator, type Validate } from './bodies/request-body.ts';
+import { hideAddresses } from './hide-addresses.ts';
 import { countFailed } from './settle-call-rate-limit.ts';
 
 type Log = ListenerContext['log'];
@@ -187,10 +188,18 @@ export function handleErrors(
     const counted = countFailed(request.identity?.uncounted, error);
     const failure = reportFailure(counted, call, log, metrics);
 
-    sendFailure(reply, failure);
+    sendFailure(reply, request.identity ? failure : forStranger(failure));
     afterFailure(request, failure.code);
     return reply;
   });
+}
+
+/** A failure as a caller without a token sees it. One of the node itself may name its database. */
+function forStranger(failure: CallFailure): CallFailure {
+  const { code, detail, retryAfterMs } = failure;
+  return detail !== undefined && errorCatalogue[code].status >= 500
+    ? { code, detail: hideAddresses(detail), retryAfterMs }
+    : failure;
 }
 
 const pathLengthMax = 300;

@@ -1,5 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { BrokerError } from '../../core/broker-error.ts';
 import { catalogText, waitReasonText } from '../../runtime/recovery/wait-reason-text.ts';
 import { withHttpEdge } from '../../test/rig/http/with-http-edge.ts';
 import { freePorts } from '../../test/rig/network/free-ports.ts';
@@ -48,6 +49,16 @@ test('a running node that is not ready names no address', () =>
   withHttpEdge({ router: { notReadyReason: () => outage } }, async ({ call }) => {
     assert.is((await call('GET', '/readyz', { token: null })).body.reason, shownOutage);
   }));
+
+test('a call that fails in an outage names the address only to a caller with a token', () => {
+  const register = () =>
+    Promise.reject(new BrokerError('partition_unavailable', { detail: outage }));
+  return withHttpEdge({ auth: { register } }, async ({ call }) => {
+    const json = { username: 'eve', password: 'correct horse battery' };
+    assert.is((await call('POST', '/v1/users', { json, token: null })).body.detail, shownOutage);
+    assert.is((await call('POST', '/v1/users', { json })).body.detail, outage);
+  });
+});
 
 test('a starting node names no address, at any path', async () => {
   const url = new URL(`http://127.0.0.1:${(await freePorts(1))[0]}`);

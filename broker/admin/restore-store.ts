@@ -115,9 +115,15 @@ async function restoreFile(
 ): Promise<RestoredStore> {
   const directory = dirname(path);
   await prepareDataDirectory(directory);
+  // The old file's owner stays. The directory may belong to a user who could not read that file.
+  const old = [path, interruptedSwapOf(path)].find((file) => file && existsSync(file));
+  if (old !== undefined) {
+    requireOwnerKept(old);
+  }
+
   const lock = takeLock(path);
   try {
-    giveToOwner(directory, [`${path}.lock`]);
+    giveToOwner(old ?? directory, [`${path}.lock`]);
     await verifyBackup(backup, options);
 
     const draft = `${path}.restored`;
@@ -127,7 +133,7 @@ async function restoreFile(
       run: (file: string) => withExistingStore(`sqlite:${file}`, markAsRestored),
     };
     await copyStoppedSqlite(backup, draft, { ...inStep('restoring', options), edit });
-    giveToOwner(directory, [draft]);
+    giveToOwner(old ?? directory, [draft]);
 
     // The old write-ahead log goes with its database. SQLite would otherwise apply it to the
     // backup.
@@ -144,19 +150,33 @@ async function restoreFile(
   }
 }
 
+/** Throws `invalid` if this user cannot give a new file to the owner of the store's old file. */
+function requireOwnerKept(old: string): void {
+  const user = process.geteuid?.() ?? 0;
+  if (user !== 0 && user !== statSync(old).uid) {
+    throw new StorageError(
+      'invalid',
+      `The store is unchanged, because ${old} belongs to another user. Restore as that user, or as root.`,
+    );
+  }
+}
+
+/** The path to which an interrupted swap has renamed the database, but perhaps not its log. */
+function interruptedSwapOf(path: string): string | undefined {
+  const marker = swapMarkerOf(path);
+  const name = existsSync(marker) && !existsSync(path) && readFileSync(marker, 'utf8');
+  return name ? join(dirname(path), name) : undefined;
+}
+
 /** Marks the swap of an SQLite file as begun, and returns the new path of the old file. */
 function beginSwap(path: string, now: Date): string {
-  const marker = swapMarkerOf(path);
-  // An interrupted swap has renamed the database, but perhaps not its log.
-  if (existsSync(marker) && !existsSync(path)) {
-    return join(
-      dirname(path),
-      readFileSync(marker, 'utf8') || basename(unusedName(path, 'before', now)),
-    );
+  const interrupted = interruptedSwapOf(path);
+  if (interrupted !== undefined) {
+    return interrupted;
   }
 
   const before = unusedName(path, 'before', now);
-  writeFileSync(marker, basename(before), { mode: 0o600, flush: true });
+  writeFileSync(swapMarkerOf(path), basename(before), { mode: 0o600, flush: true });
   syncDirectory(dirname(path));
   return before;
 }

@@ -45,7 +45,7 @@ export async function setStoreAside(
 
   const lock = takeLock(path);
   try {
-    giveToOwner(dirname(path), [`${path}.lock`]);
+    giveToOwner(path, [`${path}.lock`]);
     const kept = unusedName(path, label, now);
     renameDatabase(path, kept);
     await forgetStore(data);
@@ -57,14 +57,14 @@ export async function setStoreAside(
 }
 
 /**
- * Gives the files to the directory's owner, because root may restore for a service that runs as
- * another user.
+ * Gives the files to the owner of `model`, a file or a directory, because root may restore for a
+ * service that runs as another user.
  */
-export function giveToOwner(directory: string, files: readonly string[]): void {
-  if (process.getuid?.() !== 0) {
+export function giveToOwner(model: string, files: readonly string[]): void {
+  if (process.geteuid?.() !== 0) {
     return;
   }
-  const { uid, gid } = statSync(directory);
+  const { uid, gid } = statSync(model);
   for (const file of files) {
     chownSync(file, uid, gid);
   }

@@ -1,6 +1,7 @@
 import { addAbortListener } from 'node:events';
 import { tablesOfStore } from '../../migrations/migrations.ts';
 import { limits } from '../../proto/limits.ts';
+import { PostgresServer } from '../dialects/postgres/postgres-server.ts';
 import type {
   DatabaseServer,
   ServerConnection,
@@ -11,10 +12,12 @@ import { readSize, reserveBytesFor, ServerDisk } from '../dialects/server/server
 import { ServerError, toStorageError } from '../dialects/server/server-errors.ts';
 import { checkSchema, hasAllTables } from '../dialects/server/server-schema.ts';
 import { sql } from '../generated/sql.ts';
+import { migrationsTable } from '../migrate-store.ts';
 import { invalid } from '../partition-rules.ts';
 import { readNodeIdentity } from '../queries/node-row.ts';
 import { mebibyte, type StoreDisk } from './backup-space-guard.ts';
 import { BackupTableWriter } from './backup-table-writer.ts';
+import { requireAllRows } from './postgres-row-access.ts';
 import {
   type BackupOptions,
   type BackupSource,
@@ -84,6 +87,9 @@ export function backUpServer(
 ): Promise<void> {
   requireNewFile(to);
   return withSession(server, async (connection) => {
+    if (server instanceof PostgresServer) {
+      await requireAllRows(connection, [...tablesOfStore, migrationsTable], ['select']);
+    }
     await requireStore(server, connection);
     const { size, disk } = await measureServer(server, connection);
 

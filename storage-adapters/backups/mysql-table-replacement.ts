@@ -17,8 +17,8 @@ const probesOf = (table: string) => [
 ];
 
 /**
- * Replaces the tables in MySQL or MariaDB, which cannot roll that back. Their grants belong to a
- * table's name, so they stay.
+ * Replaces the tables in MySQL or MariaDB, which cannot roll that back. Their grants belong to the
+ * name of a table or column, so they stay. These servers have no other access rules for a table.
  */
 export class MysqlTableReplacement implements TableReplacement {
   readonly #server: DatabaseServer;

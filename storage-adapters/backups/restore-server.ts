@@ -238,6 +238,9 @@ export class LockedDatabase {
 
 /** Explains an error of the rehearsal. One that damage may have caused stays as it is. */
 function explainObstacle(error: unknown): unknown {
+  if (error instanceof StorageError) {
+    return new StorageError(error.code, `The store is unchanged. ${error.message}`, error);
+  }
   if (!(error instanceof ServerError) || error.kind === 'lost' || error.kind === 'damaged') {
     return error;
   }

@@ -1,12 +1,20 @@
 import type { Knex } from 'knex';
 import { migrations } from '../../migrations/migrations.ts';
 import { createLossTableSql, lossTables } from '../queries/lost-write-detection.ts';
+import { StorageError } from '../storage-adapter.ts';
+
+/** The error for a new table that would not have the access rules of the old one. */
+export class UnkeptAccessRules extends StorageError {
+  constructor(table: string, cause: string) {
+    super('unavailable', `The access rules of the table ${table} cannot be kept: ${cause}`);
+  }
+}
 
 /** The steps of a restore that change the schema, for one kind of database server. */
 export interface TableReplacement {
   /**
-   * Rejects if `run` would fail for a missing privilege, or for another transaction's lock. It
-   * changes nothing.
+   * Rejects if `run` would fail for a missing privilege, or for another transaction's lock. Also
+   * rejects if a table would lose an access rule. It changes nothing.
    */
   rehearse(): Promise<void>;
   /** Creates the empty list of migrations. */

@@ -1,12 +1,15 @@
 // Restores by other users than the node's, and of stores that MySQL cannot read.
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { withMysql } from '../../../broker/test/rig/databases/with-mysql.ts';
 import {
+  assertRefused,
   type BackedUp,
+  createUser,
   hasLaterQueue,
   interruptRestore,
+  rowPrivileges,
   serversOfFile,
   storage,
   succeed,
@@ -14,32 +17,6 @@ import {
 } from './test/database-backups.ts';
 
 const { test, servers } = serversOfFile();
-
-const rowPrivileges = 'select, insert, update, delete';
-let users = 0;
-
-/** Creates a user with these privileges on the store's tables, and returns its URL of the store. */
-async function createUser({ server, database, store }: BackedUp, privileges: string) {
-  const name = `user${++users}`;
-  const sql = store.startsWith('postgres')
-    ? `create user ${name} password 'of a test';
-       grant ${privileges} on all tables in schema public to ${name};
-       grant usage on all sequences in schema public to ${name}`
-    : `create user ${name}@'127.0.0.1' identified by 'of a test';
-       grant ${privileges} on ${database}.* to ${name}@'127.0.0.1'`;
-  await server.ask(database, sql);
-  return { name, url: store.replace('chasqui', name) };
-}
-
-/** Checks that a restore is refused with this advice, and that a node still finds the old store. */
-async function assertRefused({ store, data, file }: BackedUp, url: string, advice: string) {
-  const { exitCode, err } = await storage('restore', file, '--store', url, '--data', data);
-  assert.is.not(exitCode, 0);
-  assert.match(err, 'The store is unchanged');
-  assert.match(err, advice);
-  assert.not(existsSync(data));
-  await succeed('verify', '--store', store);
-}
 
 for (const [name, shared] of Object.entries(servers)) {
   test(`${name}: a user who may only change rows cannot restore, but runs a node after a restore`, async () =>
@@ -76,6 +53,25 @@ for (const name of ['MariaDB', 'MySQL'] as const) {
 
       const { url } = await createUser(backedUp, needed.join(', '));
       await succeed('restore', backedUp.file, '--store', url, '--data', backedUp.data);
+    }));
+}
+
+for (const name of ['MariaDB', 'MySQL'] as const) {
+  test(`${name}: a restore keeps the grants of tables and columns, and adds none`, async () =>
+    withBackup(await servers[name].get(), async (backedUp) => {
+      const { server, database, file, storeArgs } = backedUp;
+      const user = `${(await createUser(backedUp, 'usage')).name}@'127.0.0.1'`;
+      await server.ask(
+        database,
+        `grant select on boots to ${user}; grant select (partition_id) on log_segments to ${user}`,
+      );
+      const readGrants = () => server.ask(database, `show grants for ${user}`);
+      const before = await readGrants();
+      assert.match(JSON.stringify(before), 'partition_id');
+
+      await interruptRestore(backedUp);
+      await succeed('restore', file, ...storeArgs);
+      assert.equal(await readGrants(), before);
     }));
 }
 

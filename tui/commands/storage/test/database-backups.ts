@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { readStoppedStore } from '../../../../broker/admin/open-stopped-store.ts';
@@ -126,6 +126,32 @@ export function hasLaterQueue(store: string): Promise<boolean> {
   );
 }
 
+export const rowPrivileges = 'select, insert, update, delete';
+let users = 0;
+
+/** Creates a user with these privileges on the store's tables, and returns its URL of the store. */
+export async function createUser({ server, database, store }: BackedUp, privileges: string) {
+  const name = `user${++users}`;
+  const sql = store.startsWith('postgres')
+    ? `create user ${name} password 'of a test';
+       grant ${privileges} on all tables in schema public to ${name};
+       grant usage on all sequences in schema public to ${name}`
+    : `create user ${name}@'127.0.0.1' identified by 'of a test';
+       grant ${privileges} on ${database}.* to ${name}@'127.0.0.1'`;
+  await server.ask(database, sql);
+  return { name, url: store.replace('chasqui', name) };
+}
+
+/** Checks that a restore is refused with this advice, and that a node still finds the old store. */
+export async function assertRefused({ store, data, file }: BackedUp, url: string, advice: string) {
+  const { exitCode, err } = await storage('restore', file, '--store', url, '--data', data);
+  assert.is.not(exitCode, 0);
+  assert.match(err, 'The store is unchanged');
+  assert.match(err, advice);
+  assert.not(existsSync(data));
+  await succeed('verify', '--store', store);
+}
+
 /** Aborts a restore when it has loaded its first rows. */
 export async function interruptRestore({ file, store, data }: BackedUp): Promise<void> {
   const stopping = new AbortController();
@@ -140,9 +166,13 @@ export async function interruptRestore({ file, store, data }: BackedUp): Promise
 
 /** Checks the main rules of a backup and a restore on a database server. */
 export async function checkRoundTrip(backedUp: BackedUp): Promise<void> {
-  const { store, data, file, storeArgs } = backedUp;
+  const { server, database, store, data, file, storeArgs } = backedUp;
   assert.is(statSync(file).mode & 0o777, 0o600);
   const expected = await contentsOf(store);
+  const isPostgres = store.startsWith('postgres');
+  if (isPostgres) {
+    await server.ask(database, 'alter table log_segments enable row level security');
+  }
 
   await interruptRestore(backedUp);
   const [saved] = readdirSync(data);
@@ -161,4 +191,8 @@ export async function checkRoundTrip(backedUp: BackedUp): Promise<void> {
   assert.ok(hasGoneBack);
   assert.equal(await contentsOf(store), expected);
   assert.not(await hasLaterQueue(store));
+  if (isPostgres) {
+    const closed = await server.ask(database, 'select relname from pg_class where relrowsecurity');
+    assert.equal(closed, [{ relname: 'log_segments' }]);
+  }
 }

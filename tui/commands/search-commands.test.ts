@@ -101,7 +101,7 @@ test('a finished message is found by a field, with its end and its result', () =
     });
     assert.match(
       out,
-      /dropped: purged +\{"order":3\}\n.*\n.*acked +\d+s ago +\{"invoice":9007199254740993\} +\{"order":1\}/,
+      /dropped: purged +\(deleted\)\n.*\n.*acked +\d+s ago +\{"invoice":9007199254740993\} +\{"order":1\}/,
     );
   }));
 

@@ -38,7 +38,8 @@ async function publishingToken(node: MqttNode, user: Person): Promise<Person> {
 }
 
 onNode("a sender without consume gets a reject's reason, and no other error", async (node) => {
-  const [owner, sender] = [await signUp(node, 'owner'), await signUp(node, 'sender')];
+  const owner = await signUp(node, 'owner');
+  const sender = await signUp(node, 'sender');
   await ok(owner, 'POST', '/queues', { name: 'jobs', maxAttempts: 2 });
   const views = (reader: Person, id: string, dedupId: string) =>
     Promise.all([
@@ -75,7 +76,8 @@ onNode("a sender without consume gets a reject's reason, and no other error", as
 });
 
 onNode("a sender without consume gets no error from a dead letter's copy", async (node) => {
-  const [owner, sender] = [await signUp(node, 'keeper'), await signUp(node, 'forwarder')];
+  const owner = await signUp(node, 'keeper');
+  const sender = await signUp(node, 'forwarder');
   await ok(owner, 'POST', '/queues', { name: 'inbox' });
   const headers = { [`${deadHeaderPrefix}error`]: 'exception', note: 'kept' };
   const path = `/messages/${await send(sender, 'inbox', '', { headers })}`;
@@ -84,7 +86,8 @@ onNode("a sender without consume gets no error from a dead letter's copy", async
 });
 
 onNode("a topic's reader gets no errors of a subscription that it only sees", async (node) => {
-  const [owner, reader] = [await signUp(node, 'subscriber'), await signUp(node, 'reader')];
+  const owner = await signUp(node, 'subscriber');
+  const reader = await signUp(node, 'reader');
   await ok(owner, 'POST', '/topics', { name: 'news' });
   await ok(owner, 'PUT', '/subscriptions/audit', { filter: 'news/#' });
   await reader.publish('news/a', 'hello');
@@ -154,7 +157,8 @@ onNode('a moved dead letter is readable only as its copy', async (node) => {
 });
 
 onNode('a topic that is adopted as private hides its earlier messages', async (node) => {
-  const [ana, bob] = [await signUp(node, 'adopter'), await signUp(node, 'bob')];
+  const ana = await signUp(node, 'adopter');
+  const bob = await signUp(node, 'bob');
   await ok(bob, 'PUT', '/subscriptions/old', { filter: '#' });
   const member = await bob.connect({ properties: { sessionExpiryInterval: 60 }, clientId: 'm' });
   await member.subscribe('$share/old-group/+/door');

@@ -17,7 +17,11 @@ const withQueue = (body: (alice: Call, edge: BrokerEdge) => Promise<void>) =>
   withBrokerEdge(async (edge) => {
     const alice = await edge.as('alice');
     assert.is(
-      (await alice('POST', '/v1/queues', { json: { name: 'orders', maxAttempts: 2 } })).status,
+      (
+        await alice('POST', '/v1/queues', {
+          json: { name: 'orders', maxAttempts: 2, shared: true },
+        })
+      ).status,
       201,
     );
     await body(alice, edge);

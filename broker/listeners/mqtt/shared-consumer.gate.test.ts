@@ -12,7 +12,12 @@ const scenario = testsOnOneNode();
  */
 async function expireAtMember(node: MqttNode, name: string, expiredTo: 'drop' | 'dead') {
   await node.router.topics.create(admin, name, {});
-  await node.router.subscriptions.put(admin, name, { filter: `${name}/job` }, { expiredTo });
+  await node.router.subscriptions.put(
+    admin,
+    name,
+    { filter: `${name}/job` },
+    { expiredTo, shared: true },
+  );
   const counts = async () => (await node.router.subscriptions.get(admin, name)).counts;
   const member = await node.connect({ properties: { receiveMaximum: 1 } });
   await member.subscribe(`${name}/other`);
@@ -51,7 +56,7 @@ scenario(
 /** Connects a member to a new subscription, and lets it take one message without an ack. */
 async function memberWithMessage(node: MqttNode, name: string) {
   await node.router.topics.create(admin, name, {});
-  await node.router.subscriptions.put(admin, name, { filter: `${name}/job` }, {});
+  await node.router.subscriptions.put(admin, name, { filter: `${name}/job` }, { shared: true });
   const member = await node.connect();
   await member.subscribe(`$share/${name}/${name}/job`);
   await member.publish(`${name}/job`, 'work');
@@ -76,7 +81,7 @@ scenario(
   async (node) => {
     const { topics, subscriptions } = node.router;
     await topics.create(admin, 'leaving', {});
-    await subscriptions.put(admin, 'leaving', { filter: 'leaving/job' }, {});
+    await subscriptions.put(admin, 'leaving', { filter: 'leaving/job' }, { shared: true });
     const member = await node.connect({ properties: { receiveMaximum: 1 } });
     await member.subscribe('leaving/other');
     await member.publish('leaving/other', 'takes the room');

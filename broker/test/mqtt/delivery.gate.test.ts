@@ -94,7 +94,7 @@ scenario(
 scenario('REST and MQTT see the same messages, with properties as headers', async (node) => {
   const client = await node.connect();
   await client.subscribe('shop/reply');
-  await node.router.subscriptions.put(admin, 'worker', { filter: 'shop/#' }, {});
+  await node.router.subscriptions.put(admin, 'worker', { filter: 'shop/#' }, { shared: true });
   const properties = {
     contentType: 'application/json',
     responseTopic: 'shop/reply',
@@ -327,7 +327,7 @@ scenario(
 
 scenario('$share joins the REST subscription that has its name and filter', async (node) => {
   await node.router.topics.create(admin, 'bills', {});
-  await node.router.subscriptions.put(admin, 'billing', { filter: 'bills/+' }, {});
+  await node.router.subscriptions.put(admin, 'billing', { filter: 'bills/+' }, { shared: true });
   const client = await node.connect();
   for (const n of numbers(2)) {
     await client.publish('bills/eu', n);
@@ -373,7 +373,7 @@ scenario(
 
 scenario('a member does not get a message twice when its lease is lost', async (node) => {
   await node.router.topics.create(admin, 'leases', {});
-  await node.router.subscriptions.put(admin, 'lost', { filter: 'leases' }, {});
+  await node.router.subscriptions.put(admin, 'lost', { filter: 'leases' }, { shared: true });
   const client = await node.connect();
   await client.subscribe('$share/lost/leases');
   await client.publish('leases', 'a');

@@ -163,7 +163,12 @@ testOnNode(
     await mustGet(node, 1_024, 'capped', { properties: { receiveMaximum: 5_000 } });
     await mustGet(node, 600, 'session', { clientId: 'wide', properties });
     await node.router.topics.create(admin, 'shared', {});
-    await node.router.subscriptions.put(admin, 'wide', { filter: 'shared' }, { maxAttempts: 1 });
+    await node.router.subscriptions.put(
+      admin,
+      'wide',
+      { filter: 'shared' },
+      { maxAttempts: 1, shared: true },
+    );
     const member = await mustGet(node, 600, '$share/wide/shared', { properties });
     // A member that leaves gives back more messages than one settle request takes.
     await member.disconnect();

@@ -102,7 +102,7 @@ scenario('a PUBACK does not wait if its subscription limits the leases', async (
     admin,
     'limited',
     { filter: 'limited/job' },
-    { maxLeased: 1 },
+    { maxLeased: 1, shared: true },
   );
   const member = await node.connect();
   await member.subscribe('$share/limited/limited/job');
@@ -152,7 +152,7 @@ for (const end of ['disconnect', 'takeover', 'full-disk']) {
 scenario('a member that disconnects has its waiting PUBACK written', async (node) => {
   const { topics, subscriptions } = node.router;
   await topics.create(admin, 'leaving', {});
-  await subscriptions.put(admin, 'leaving', { filter: 'leaving/job' }, {});
+  await subscriptions.put(admin, 'leaving', { filter: 'leaving/job' }, { shared: true });
   const member = await node.connect();
   await member.subscribe('$share/leaving/leaving/job');
   await deliver(member, 'leaving/job');

@@ -255,7 +255,10 @@ test('a list has the schedules that the caller may see, by page, queue and searc
       'b',
       'c',
     ]);
-    assert.is(await names(await edge.as('bob'), ''), 'ac');
+    const bob = await edge.as('bob');
+    assert.is(await names(bob, ''), '');
+    await alice('PATCH', '/v1/queues/jobs', { json: { shared: true } });
+    assert.is(await names(bob, ''), 'ac');
   }));
 
 test('each wrong definition is refused with its code, and creates nothing', () =>

@@ -40,20 +40,24 @@ function permissionsSection(): string {
     ({ who, right = 'none' }) => `${who}/${right}`,
   );
   const permissions = table(
-    ['what', 'who may', 'if it is shared, or a topic', 'if it is private', 'permission'],
-    [...rows.values()].map((rules) => {
-      const { who, right } = rules[0]!;
-      const isAboutThings = who === 'owner' || right !== undefined;
-      const all = 'every user';
-      const owner = 'its owner, admins';
-      const usual = { everyone: all, ifShared: owner, owner, admin: 'admins' }[who];
-      const ifShared = who === 'ifShared' ? all : usual;
-      const ifPrivate = rules[0] === accessTable.create ? usual : owner;
-      const others = isAboutThings ? [ifShared, ifPrivate] : ['', ''];
-      return [rules.map(({ title }) => title).join('; '), usual, ...others, right ?? 'none'];
-    }),
+    ['what', 'who may without a grant', 'permission'],
+    [...rows.values()].map((rules) => [
+      rules.map(({ title }) => title).join('; '),
+      whoMay(rules[0]!),
+      rules[0]!.right ?? 'none',
+    ]),
   );
   return page(permissions);
+}
+
+function whoMay(rule: AccessRule): string {
+  const needsResource = rule.right !== undefined && rule !== accessTable.create;
+  return {
+    everyone: needsResource ? 'every user, unless it is private' : 'every user',
+    ifShared: 'every user, if it is shared or a public topic',
+    owner: 'its owner',
+    admin: 'admins',
+  }[rule.who];
 }
 
 const row = (keys: readonly string[], meaning: string) => [

@@ -32,7 +32,7 @@ test('names of Object.prototype properties work like any other name', () =>
             return true;
           }
           const other = await as(name);
-          await other('POST', '/v1/queues', { json: { name } });
+          await other('POST', '/v1/queues', { json: { name, shared: true } });
           await other('POST', '/v1/topics', { json: { name } });
           await other('PUT', `/v1/subscriptions/${name}`, { json: { filter: `${name}/#` } });
           const raw = `{"messages":[{"payload":{"${name}":{"admin":true}},"headers":{"${name}":"x"},"key":"${name}"}]}`;

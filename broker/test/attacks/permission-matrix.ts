@@ -8,6 +8,7 @@ type Need =
   | 'to be an admin'
   | 'to create'
   | 'to subscribe'
+  | 'to read the topic'
   /** The row has a rule of its own. */
   | 'its rule'
   /** `see` needs any permission on the record. Otherwise the named one is needed. */
@@ -25,9 +26,10 @@ const sentences: Readonly<Record<Need, RegExp>> = {
   'its rule': /\b(?:queue|subscription)\b/,
   see: /^any signed-in user$/,
   publish: /^any signed-in user$/,
-  watch: /^any signed-in user$/,
+  'to read the topic': /^any signed-in user$/,
+  watch: /^a user who may watch /,
   consume:
-    /^(?:any signed-in user|the holder of the leases|the sender of the message, or a user who may read .*)$/,
+    /^(?:.* any signed-in user if it is shared|the holder of the leases|.*a user who may read .*)$/,
   admin: /^the owner of the \w+ or an admin$/,
 };
 
@@ -274,9 +276,9 @@ const table: Readonly<Record<string, Row>> = {
     rule: (caller, isPrivate) => caller.permission !== 'see' && has('see')(caller, isPrivate),
   },
   explainRoute: { needs: 'see', query: ({ topic }) => `?address=${topic}` },
-  readRetained: { needs: 'consume', query: ({ topic }) => `?filter=${topic}` },
-  listAddresses: { needs: 'consume', query: ({ topic }) => `?under=${topic}` },
-  readTopic: { needs: 'consume' },
+  readRetained: { needs: 'to read the topic', query: ({ topic }) => `?filter=${topic}` },
+  listAddresses: { needs: 'to read the topic', query: ({ topic }) => `?under=${topic}` },
+  readTopic: { needs: 'to read the topic' },
   publishToTopic: { needs: 'publish', json: () => messages },
   updateTopic: { needs: 'admin', json: () => ({ retentionMs: 2_000 }) },
   purgeTopic: { needs: 'admin' },
@@ -322,7 +324,7 @@ interface Operation {
   readonly description: string;
 }
 
-/** One operation, on things that are private or not. */
+/** One operation, on things that are private, or have default options. */
 export interface PermissionCase {
   readonly name: string;
   readonly isPrivate: boolean;
@@ -402,7 +404,7 @@ function isPermitted(caller: Caller, needs: Need, isPrivate: boolean): boolean {
     return true;
   }
   if (isToken) {
-    return isPermittedToToken(permission, needs);
+    return isPermittedToToken(permission, needs === 'to read the topic' ? 'consume' : needs);
   }
   if (needs === 'to be an admin') {
     return is === 'admin';
@@ -410,10 +412,12 @@ function isPermitted(caller: Caller, needs: Need, isPrivate: boolean): boolean {
   if (needs === 'a session' || needs === 'to create') {
     return true;
   }
-  const needed = needs === 'to subscribe' ? 'consume' : needs;
+  const isForTopic = needs === 'to subscribe' || needs === 'to read the topic';
+  const needed = isForTopic ? 'consume' : needs;
+  const isOpen = !isPrivate && (isForTopic || needs === 'see' || needs === 'publish');
   const hasPermission =
     permission !== undefined && (needed === 'see' || includes(permission, needed));
-  return is !== undefined || hasPermission || (needed !== 'admin' && !isPrivate);
+  return is !== undefined || hasPermission || isOpen;
 }
 
 /** A token of somebody who may do everything with the thing. */

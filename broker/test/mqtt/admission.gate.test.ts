@@ -61,7 +61,7 @@ scenario(
   'a token takes over a live session only if it covers the filters and the will',
   async (node) => {
     await node.router.topics.create(admin, 'wages', {});
-    await node.call('PUT', '/subscriptions/payroll', { filter: 'wages/#' });
+    await node.call('PUT', '/subscriptions/payroll', { filter: 'wages/#', shared: true });
     const news = await tokenFor(node, 'news', 'publish', 'consume');
     const all = await tokenFor(node, '*', 'publish', 'consume');
     const cases = [

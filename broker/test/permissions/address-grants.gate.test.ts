@@ -273,7 +273,7 @@ testFleet(
     await owner.call('DELETE', `/topics/${fleet}.wages`);
     assert.equal((await poll(early)).messages, []);
 
-    await owner.call('POST', '/queues', { name: fleet });
+    await owner.call('POST', '/queues', { name: fleet, shared: true });
     const watching = { queue: fleet, cursor: (await poll({ queue: fleet })).cursor };
     await grant(owner, ben.name, `${fleet}/x/#`, 'consume');
     await owner.call('PATCH', `/queues/${fleet}`, { private: true });
@@ -336,7 +336,7 @@ testFleet(
       `topic grant: A grant gives every user publish, consume for ${fleet}/%u/#.`,
     ]);
     assert.equal(await lines(admin, ben, 'consume', fleet), [
-      'queue public: It is public, so every user may.',
+      `queue none: It is not shared, and no grant gives ${ben.name} consume.`,
       `topic none: It is private, and no grant gives ${ben.name} consume. A single reader gets ${fleet}/${ben.name}/#.`,
     ]);
     assert.equal(await lines(owner, owner, 'purge', `${fleet}/x`), [

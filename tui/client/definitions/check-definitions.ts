@@ -158,6 +158,9 @@ function checkTogether(kind: DefinitionKind, item: Record<string, unknown>, repo
   if (headersProblem) {
     report('webhookHeaders', `webhookHeaders ${headersProblem}.`);
   }
+  if (item.private && item.shared) {
+    report('shared', 'shared and private exclude each other. Turn on only one.');
+  }
   const contradiction = retryContradiction(item);
   if (contradiction !== undefined) {
     report('', contradiction);

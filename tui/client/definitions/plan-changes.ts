@@ -258,7 +258,7 @@ function conflictOf(
     ],
     [
       item.private && item.shared,
-      'It is private, or reads a private topic, so it cannot be shared. Remove shared.',
+      'It reads a private topic, so it cannot be shared. Remove shared.',
     ],
     [!state.isAdmin && needsAdmin(kind), `Only an admin can apply ${kind}s.`],
     [!state.isAdmin && isHandedOver, 'Only an admin can choose the owner.'],

@@ -59,7 +59,7 @@ test('an export as YAML or JSON rebuilds the broker elsewhere, without the thing
 test('diff and a dry run change nothing, and a refusal of the node names its line', () =>
   asAdmin(async ({ run, directory }) => {
     const file = join(directory, 'broker.yaml');
-    await run('queue create jobs --max-attempts 9');
+    await run('queue create jobs --max-attempts 9 --shared yes');
     await run('queue create old');
     writeFileSync(
       file,

@@ -39,6 +39,10 @@ export type GroupRouteNames = (typeof groupKinds)[number];
 /** The names for a route that topics have too. */
 export const namedKinds = [...groupKinds, { noun: 'topic', Noun: 'Topic', tag: 'topics' }] as const;
 
+/** The users who may consume a queue or subscription, as a phrase for the API reference. */
+export const consumersOf = (noun: string): string =>
+  `the owner of the ${noun}, an admin or a user with a grant; any signed-in user if it is shared`;
+
 const seconds = (ms: number): string => `${ms / 1000} s`;
 
 const streamDescription = [
@@ -65,6 +69,7 @@ function consumerRoutes({ noun, Noun, tag }: GroupRouteNames): RestRoute[] {
   return [
     route(`POST /v1/${tag}/:name/receive`, `receiveFrom${Noun}`, {
       summary: `Receive messages from a ${noun}`,
+      permission: consumersOf(noun),
       description:
         'Pull delivery with long polling: waits up to `waitMs` for at least one message. An empty list means that none arrived in time, that the session or token is no longer valid, or that the node is shutting down. If the consumer disconnects before the response is sent, its messages go to the next consumer without counting an attempt. To stop without losing a response that is in flight, use `DELETE /v1/polls/{id}`.',
       body: schemas.ReceiveRequest,
@@ -113,6 +118,7 @@ function consumerRoutes({ noun, Noun, tag }: GroupRouteNames): RestRoute[] {
 
     route(`GET /v1/${tag}/:name/events`, `follow${Noun}`, {
       summary: `Stream the messages of a ${noun}`,
+      permission: consumersOf(noun),
       description: streamDescription,
       querystring: EventsQuery,
       headers: EventsHeaders,
@@ -155,6 +161,7 @@ function browseRoutes({ noun, Noun, tag }: GroupRouteNames): RestRoute[] {
   return [
     route(`GET /v1/${tag}/:name/messages`, `browse${Noun}`, {
       summary: `Browse the messages of a ${noun} without consuming them`,
+      permission: consumersOf(noun),
       description: `Selects messages by \`state\` (default \`ready\`) and by content (\`search\`). A page has at most ${limits.browsePayloadsMax} messages. Continue while there is a cursor, even after an empty page. Finished messages are at \`GET /v1/${tag}/{name}/finished\`.`,
       querystring: schemas.BrowseQuery,
       responses: { 200: { description: 'A page', schema: schemas.BrowsePage } },
@@ -176,6 +183,7 @@ function browseRoutes({ noun, Noun, tag }: GroupRouteNames): RestRoute[] {
 
     route(`GET /v1/${tag}/:name/finished`, `browseFinishedOf${Noun}`, {
       summary: `Browse the finished messages of a ${noun}`,
+      permission: consumersOf(noun),
       description:
         'Lists the acked, expired and dropped messages with their results, newest first within each partition. `since` says how far back the history goes. Continue while there is a cursor, even after an empty page.',
       querystring: FinishedQuery,
@@ -297,6 +305,7 @@ function deliveryRoutes({ noun, Noun, tag }: GroupRouteNames): RestRoute[] {
 
     route(`GET /v1/${tag}/:name/workers`, `list${Noun}Workers`, {
       summary: `List the workers of a ${noun}, including those that have left`,
+      permission: consumersOf(noun),
       description:
         'Each process of a consumer is one worker. The counts reset when the leader changes.',
       responses: {

@@ -30,6 +30,7 @@ import { streamFeed } from '../sse/feed-stream.ts';
 
 const route = routeDefiner('messages');
 const keptSeconds = limits.feedKeepMs / 1000;
+const watchers = 'a user who may watch the queue, subscription or topic';
 const notFound = ['queue_not_found', 'subscription_not_found', 'topic_not_found'] as const;
 
 const Events = Type.String({
@@ -40,6 +41,7 @@ const Events = Type.String({
 export const feedRoutes = [
   route('GET /v1/feed', 'feed', {
     summary: 'Watch new messages without consuming them',
+    permission: watchers,
     description: [
       'Returns the messages that arrive after the first call. Give exactly one of `queue`, `subscription`, `topic` and `filter`. A topic means the filter `<topic>/#`. The first call returns at once. Each response has the `cursor` for the next call, which waits up to `waitMs` for a message (long polling; 20 seconds at most in a cluster). The same cursor gives the same messages again. A `ticket` may replace the token.',
       `Between two calls the node keeps up to ${limits.feedMessagesMax} messages. Older ones are skipped and counted in \`dropped\`. After ${keptSeconds} s without a call the node forgets the feed. The next response then starts a new feed and sets \`gap\`.`,
@@ -90,6 +92,7 @@ export const feedRoutes = [
 
   route('GET /v1/feed/latest', 'latestMessages', {
     summary: 'List the latest messages of all queues and topics, or of one',
+    permission: 'a user who may read the messages of the queue, subscription or topic',
     description: [
       'Returns the newest message first. Give at most one of `queue`, `subscription` and `topic`. You see a message if you may browse the messages of its queue or topic. It may have been consumed or deleted since it was sent.',
       'The list is shorter than `limit` if its payloads reach 1 MiB. Without a name, it covers the last 2,000 log entries of each reachable partition. For a queue or subscription, it ends where about 16,000 entries of others lie between two finished messages; the list of finished messages has no such limit.',
@@ -116,6 +119,7 @@ export const feedRoutes = [
 
   route('POST /v1/feed/tickets', 'createFeedTicket', {
     summary: 'Get a ticket for one feed',
+    permission: watchers,
     description: `A visitor's page needs no token if it puts a ticket into the URL of \`GET /v1/feed\`. Give exactly one of \`queue\`, \`subscription\`, \`topic\` and \`filter\`, as in that URL. The ticket opens that feed for ${limits.feedTicketMs / 1000} s, and nothing else. An open stream lasts until your token, session or permission ends.`,
     body: FeedTicketRequest,
     writes: false,

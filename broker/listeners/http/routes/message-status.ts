@@ -30,6 +30,7 @@ const MessageIdOrUuid = Type.String({
 export const messageRoutes = [
   route('GET /v1/messages/:id', 'getMessage', {
     summary: 'A message and its state in each group',
+    permission: `${resultReaders} or topic`,
     params: exactObject({ id: MessageIdOrUuid }),
     querystring: MessageStatusQuery,
     responses: { 200: { description: 'The message', schema: MessageStatus } },

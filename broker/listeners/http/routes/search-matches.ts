@@ -3,7 +3,7 @@ import { limits } from '../../../../proto/limits.ts';
 import { routeDefiner } from '../define-route.ts';
 import { disconnectSignalOf } from '../disconnect-signal.ts';
 import type { RestRoute } from '../request-middleware.ts';
-import { type GroupRouteNames, groupKinds } from './groups.ts';
+import { consumersOf, type GroupRouteNames, groupKinds } from './groups.ts';
 
 const readingOwner = (noun: string) =>
   `the owner of the ${noun} or an admin, with permission to read its messages`;
@@ -18,6 +18,7 @@ function deleteRoutes({ noun, Noun, tag }: GroupRouteNames): RestRoute[] {
   return [
     route(`GET /v1/${tag}/:name/matches`, `list${Noun}Matches`, {
       summary: `List the ids of the messages of a ${noun} that match a search`,
+      permission: consumersOf(noun),
       description: `A page has at most ${limits.matchesMax} ids. Continue while there is a cursor, even after an empty page.`,
       querystring: schemas.MatchesQuery,
       responses: { 200: { description: 'A page', schema: schemas.MatchesPage } },
@@ -57,6 +58,7 @@ function postponeRoutes({ noun, Noun, tag }: GroupRouteNames): RestRoute[] {
 
     route(`GET /v1/${tag}/:name/postponement`, `get${Noun}Postponement`, {
       summary: `Get the rule by which a ${noun} postpones messages`,
+      permission: consumersOf(noun),
       description: 'The counts of matches that were left ready reset when the leader changes.',
       responses: {
         200: {

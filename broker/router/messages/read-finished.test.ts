@@ -5,6 +5,7 @@ import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-a
 import { settled } from '../../runtime/test/runner-rig.ts';
 import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
 import { refusalOf } from '../../test/rig/refusal-of.ts';
+import { waitUntil } from '../../test/rig/wait-until.ts';
 import type { FinishedMessage } from './read-finished.ts';
 
 const ann = { user: 'ann', admin: false };
@@ -238,6 +239,25 @@ test('the samples of a diagnosis leave out deleted messages', () =>
     await router.queues.deleteMessage(ann, 'q', (deleted as { id: string }).id);
     assert.match(await sample(), 'failing');
     assert.not.match(await sample(), 'hunter2');
+  }));
+
+test('a dead letter that has just moved is still in the samples of its queue', () =>
+  withRuntime(async (rig) => {
+    const { router, runtime, clock } = rig;
+    await router.createQueue(ann, 'failed', {});
+    await router.createQueue(ann, 'q', { deadTo: 'failed' });
+    await send(rig, 1, { queue: 'q' }, 'failing');
+    const reject = (await receive(rig, 1)).map((lease) => ({ lease, reason: 'bad' }));
+    await router.queues.settle(ann, 'q', { ...noLeases, reject });
+    await waitUntil('it has moved', async () => {
+      clock.tick(500);
+      return (await listAll(rig, 1)).length === 1;
+    });
+
+    const { id } = runtime.catalog.log.state.queues.get('q')!;
+    const runner = runtime.runner(partitionOfQueue('q', 3))!;
+    const sample = await runtime.query(runner, { type: 'failureSample', group: id, share: 1 });
+    assert.match(JSON.stringify(sample.messages), 'failing');
   }));
 
 test.run();

@@ -68,4 +68,20 @@ test('Ctrl-S saves the messages that are not loaded too, and counts those that h
     );
   }));
 
+test('a deleted message is listed without its payload, and no key saves or edits it', () =>
+  withSaving(queueOf(2), async ({ ui, client, save, savedOrders }) => {
+    const queue = client.queue('orders');
+    await (await queue.receiveBatch({ max: 1 }))[0]!.ack();
+    await queue.purge();
+
+    await ui.press('<tab>hh');
+    await ui.until(/ dropped.* \(deleted\)/);
+    for (const key of ['w', 'E']) {
+      assert.match(await ui.press(key), 'This message was deleted');
+    }
+    assert.match(await save('<ctrl-s>'), 'Saved 1 message, left out 1 deleted message');
+    assert.equal(savedOrders(), [1000]);
+    assert.match(await ui.press('<enter>'), /Payload +deleted, and so are the headers/);
+  }));
+
 test.run();

@@ -11,7 +11,10 @@ export const accessMeanings = {
 
 export type GroupAccess = keyof typeof accessMeanings;
 
-/** Returns the access that these options give. A node of 0.9.0 shares all that is not private. */
+/**
+ * Returns the access that these options give. An older node has no option `shared`, and shares
+ * all that is not private.
+ */
 export function accessOf(options: ValuesByName): GroupAccess {
   if (options.private) {
     return 'private';

@@ -122,7 +122,7 @@ export const create = defineCommand({
       }
       const wantsOpen = context.screen
         ? context.screen.values.access !== 'private'
-        : options.private === false || options.shared;
+        : options.private === false;
       if (wantsOpen && made.options.private) {
         context.note(`${name} is private, because it reads a private topic.`);
       }

@@ -79,7 +79,7 @@ export async function createDemoResources(
     if (found === undefined) {
       missing.push(resource);
     } else if ('foreign' in found && found.foreign) {
-      const detail = `The demo needs ${name}, which belongs to ${found.owner}. Try again when ${found.owner} has stopped the demo.`;
+      const detail = `The demo needs ${name}, which belongs to ${found.owner}. Ask ${found.owner} to stop the demo, or to delete what it has left.`;
       throw new ChasquiError('forbidden', { detail });
     }
   }

@@ -41,6 +41,7 @@ test('a queue is created, listed, shown, changed and deleted', () =>
       ...expiry,
       dedupWindowMs: 300_000,
       ...limit,
+      shared: false,
     });
     assert.is(created.created, true);
     assert.is((await run('queue create q')).exitCode, 6);

@@ -18,7 +18,7 @@ import { type TestScreen, withScreen } from '../test/with-screen.ts';
 const independent = new Set([
   ...Object.keys({ ...keyGroups.Move, ...keyGroups.Screen }),
   ...'search nextColumn previousColumn filterByCell history mark markAll'.split(' '),
-  ...'create options undo pause resume subscribe'.split(' '),
+  ...'create options access undo pause resume subscribe'.split(' '),
   ...'send receive consume deadLetters feed next previous format decode'.split(' '),
 ]);
 

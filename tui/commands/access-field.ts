@@ -1,6 +1,6 @@
 // In a form, one field with three choices stands for the options `private` and `shared`.
 import type { GroupAccess } from '../text/access-text.ts';
-import type { CommandField } from './command-form.ts';
+import type { CommandField } from './command-field.ts';
 
 /** The options that each choice sets. Turning on one of them turns the other off. */
 const accessOptions: Record<GroupAccess, Readonly<Record<string, string>>> = {

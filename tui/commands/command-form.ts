@@ -18,33 +18,16 @@ import {
   type TypedValues,
 } from './command.ts';
 import { CommandError, usageError } from './command-error.ts';
+import type { CommandField } from './command-field.ts';
 import { permissionRefusalOf } from './confirm.ts';
 import { connectionTargetOf } from './connection/connection-target.ts';
-import type { Argument, Option, ResourceNameKind } from './option.ts';
+import type { Argument, Option } from './option.ts';
 import { describeError, describeRefusal } from './print/describe-error.ts';
 import { isRefused, type RefusedItem } from './print/report-error.ts';
 import type { Shell } from './shell/shell.ts';
 
-export type { CommandProgress };
+export type { CommandField, CommandProgress };
 export type FormValues = TypedValues;
-
-export interface CommandField {
-  readonly name: string;
-  readonly label: string;
-  readonly hint: string;
-  readonly kind: 'text' | 'secret' | 'multiline' | 'choice';
-  readonly choices?: readonly string[] | undefined;
-  /** The hint for each choice. It replaces `hint` while that choice is selected. */
-  readonly choiceHints?: Readonly<Record<string, string>>;
-  /** The form field's default value, as a user would type it. */
-  readonly initial: string;
-  readonly required: boolean;
-  readonly rare: boolean;
-  /** The keys of the command's options that the field sets. */
-  readonly options?: readonly string[];
-  readonly group?: string | undefined;
-  readonly names?: ResourceNameKind | undefined;
-}
 
 /** A wrong value in one field of a form. */
 export class FieldError extends Error {

@@ -26,7 +26,7 @@ test('no letter confirms a deletion, and u or quitting takes it back', () =>
 
 test('pasted text with a newline deletes nothing, and the rest of it is dropped', () =>
   withScreen({ ...shop, undoMs: 600_000 }, async (ui) => {
-    for (const text of ['id', 'adj', 'id<tab>7', 'dG']) {
+    for (const text of ['td', 'adj', 'td<tab>7', 'dG']) {
       assert.match(await ui.press(`${text}<enter>z`), 'Keys typed since were dropped', text);
       assert.equal(ui.screen.activity.jobs, [], text);
     }

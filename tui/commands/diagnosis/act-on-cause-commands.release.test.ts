@@ -51,7 +51,7 @@ const smtpErrors = (count: number) =>
  */
 async function stageMail(client: Chasqui): Promise<void> {
   for (const name of ['mail-1', 'mail-2', 'mail-3', 'mail-4', 'mail-5']) {
-    await client.queues.create({ name });
+    await client.queues.create({ name, shared: true });
     await fail(client, name, smtpErrors(2));
     await fail(client, name, smtpErrors(1), 2);
   }

@@ -65,6 +65,7 @@ test('marks end with a change of queue, tab, context or user', () =>
 test('marks give a user no permission to retry or delete', () =>
   withRetrying(12, async (_, client, { url, tokenOf }) => {
     await using bob = await connect({ nodes: url, token: await tokenOf('bob') });
+    await client.grants.put('bob', 'orders', ['consume']);
     await using ui = new TestScreen(bob, { view: 'queues' });
     await ui.until(/\[retrying 12\]/);
     await ui.press('<tab>*');

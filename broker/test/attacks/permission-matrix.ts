@@ -404,7 +404,7 @@ function isPermitted(caller: Caller, needs: Need, isPrivate: boolean): boolean {
     return true;
   }
   if (isToken) {
-    return isPermittedToToken(permission, needs === 'to read the topic' ? 'consume' : needs);
+    return isPermittedToToken(permission, needs);
   }
   if (needs === 'to be an admin') {
     return is === 'admin';
@@ -428,7 +428,8 @@ function isPermittedToToken(permission: Caller['permission'], needs: Need): bool
   if (permission === 'all' || needs === 'see') {
     return true;
   }
-  return includes(permission, needs) || (needs === 'to create' && permission === 'admin');
+  const needed = needs === 'to read the topic' ? 'consume' : needs;
+  return includes(permission, needed) || (needs === 'to create' && permission === 'admin');
 }
 
 const includes = (permission: string, needs: Need): boolean =>

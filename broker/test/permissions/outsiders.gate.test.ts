@@ -14,13 +14,13 @@ const secret = 'confidential';
 const published = 'published';
 const name = 'payroll';
 const roots = [`/queues/${name}`, `/subscriptions/${name}`];
+const kinds = ['queue', 'subscription'];
 const listen = ['http://127.0.0.1:0', 'sqs://127.0.0.1:0', 'mqtt://127.0.0.1:0'];
 
 interface Staged {
   readonly ids: readonly string[];
   /** A running lease of the queue, and one of the subscription. */
   readonly leases: readonly string[];
-  readonly feedCursors: Readonly<Record<string, string>>;
 }
 
 interface Request {
@@ -41,10 +41,6 @@ async function stage(node: SqsNode): Promise<Staged> {
   await node.rest('PUT', roots[1]!, { filter: 'news/#' });
   const message = { payload: secret, headers: { token: secret } };
   await node.rest('POST', '/schedules', { name, queue: name, cron: '0 0 1 1 *', message });
-  const feedCursors = {
-    queue: (await node.rest('GET', `/feed?queue=${name}`)).cursor,
-    subscription: (await node.rest('GET', `/feed?subscription=${name}`)).cursor,
-  };
 
   const jobs = Array.from({ length: 7 }, (_, at) => ({ ...message, dedupId: `job-${at}` }));
   const messages = [...jobs, { ...message, delayMs: 3_600_000 }];
@@ -67,20 +63,18 @@ async function stage(node: SqsNode): Promise<Staged> {
     });
     leases.push(running);
   }
-  return { ids: results.map(({ id }: never) => id), leases, feedCursors };
+  return { ids: results.map(({ id }: never) => id), leases };
 }
 
 /** The queries with which to call a route: each choice of each parameter, and each target. */
-function queriesFor(parameters: readonly Parameter[], { feedCursors }: Staged): object[] {
+function queriesFor(parameters: readonly Parameter[]): object[] {
   const known = { dedupId: 'job-3', prefix: 'job', payloadText: 'true', waitMs: '0', max: '1' };
   const has = (wanted: string) => parameters.some((parameter) => parameter.name === wanted);
   const base = Object.fromEntries(Object.entries(known).filter(([key]) => has(key)));
   const choices = parameters.flatMap(({ name: key, schema }) =>
     (schema.type === 'boolean' ? ['true'] : (schema.enum ?? [])).map((one) => ({ [key]: one })),
   );
-  const targets = Object.entries(feedCursors)
-    .filter(([kind]) => has(kind))
-    .flatMap(([kind, cursor]) => [{ [kind]: name }, { [kind]: name, cursor }]);
+  const targets = kinds.filter(has).map((kind) => ({ [kind]: name }));
   return [{}, ...choices, ...targets].map((query) => ({ ...base, ...query }));
 }
 
@@ -89,7 +83,7 @@ async function readingRequests(node: SqsNode, staged: Staged): Promise<Request[]
   const { paths } = (await requestWithRetries('GET', `${node.node.address}/openapi.json`)).body;
   const gets = Object.entries<{ get?: { parameters?: Parameter[] } }>(paths).flatMap(
     ([route, { get }]) => {
-      const queries = get ? queriesFor(get.parameters ?? [], staged) : [];
+      const queries = get ? queriesFor(get.parameters ?? []) : [];
       const filled = staged.ids.map((id) => route.replace('{id}', id).replace(/{\w+}/g, name));
       return [...new Set(filled)].flatMap((path) =>
         queries.map((query) => ({ route, path: `${path}?${new URLSearchParams({ ...query })}` })),
@@ -139,6 +133,30 @@ async function routesThatReveal(node: SqsNode, token: string, requests: readonly
     }
   }
   return [...revealing].sort();
+}
+
+/** The numbers of new messages that a caller gets from the two feeds, with Ana's cursors. */
+async function watchedCounts(node: SqsNode, token: string): Promise<number[]> {
+  const counts: number[] = [];
+  for (const kind of kinds) {
+    const feed = `/feed?${kind}=${name}`;
+    const { cursor } = await node.rest('GET', feed);
+    const target = kind === 'queue' ? roots[0] : '/topics/news';
+    await node.rest('POST', `${target}/messages`, { messages: [{ payload: 'new' }] });
+    const { messages = [] } = await node.rest('GET', `${feed}&cursor=${cursor}`, undefined, token);
+    counts.push(messages.length);
+  }
+  return counts;
+}
+
+/** The counts of the queue and the subscription that only a consumer changes. */
+function takenCounts(node: SqsNode): Promise<number[][]> {
+  return Promise.all(
+    roots.map(async (root) => {
+      const { leased, scheduled, acked, dead } = (await node.rest('GET', root)).counts;
+      return [leased, scheduled, acked, dead];
+    }),
+  );
 }
 
 /** Tries the calls that take or pass on a message, and returns those that are not refused. */
@@ -202,9 +220,7 @@ test('a stranger, another user and a token that may only publish read and take n
     const bob = await registerUser(address, 'bob');
     await node.rest('POST', '/queues', { name: 'loot' }, bob);
     const publisher = { name: 'shop', pattern: '*', rights: ['publish'] };
-    const countsOf = () =>
-      Promise.all(roots.map(async (at) => (await node.rest('GET', at)).counts));
-    const before = await countsOf();
+    const before = await takenCounts(node);
 
     const outsiders = [
       { token: '', key: { accessKeyId: 'test', secretAccessKey: 'test' } },
@@ -216,12 +232,13 @@ test('a stranger, another user and a token that may only publish read and take n
     ];
     for (const { token, key } of outsiders) {
       assert.equal(await routesThatReveal(node, token, requests), []);
+      assert.equal(await watchedCounts(node, token), [0, 0]);
       assert.equal(await acceptedCalls(node, token, staged), []);
       assert.equal(await socketStatuses(node, token, staged), [token ? 403 : 401]);
       assert.is(await mqttReasonCode(node, token), 0x87);
       assert.equal(await sqsErrors(node, key), [token ? 'AccessDenied' : 'InvalidClientTokenId']);
     }
-    assert.equal(await countsOf(), before);
+    assert.equal(await takenCounts(node), before);
 
     // The same requests reach the messages once Ana has given the grant.
     await node.rest('PUT', `/grants/bob/${name}`, { rights: ['consume'] });
@@ -230,9 +247,10 @@ test('a stranger, another user and a token that may only publish read and take n
       assert.ok(granted.includes(`/v1/queues/{name}/${route}`), route);
       assert.ok(granted.includes(`/v1/subscriptions/{name}/${route}`), route);
     }
-    for (const route of ['feed', 'feed/latest', 'messages/{id}', 'schedules/{name}']) {
+    for (const route of ['feed/latest', 'messages/{id}', 'schedules/{name}']) {
       assert.ok(granted.includes(`/v1/${route}`), route);
     }
+    assert.equal(await watchedCounts(node, bob), [1, 1]);
     assert.is(await mqttReasonCode(node, bob), 1);
     assert.equal(await sqsErrors(node, outsiders[1]!.key), ['none']);
     assert.equal(await socketStatuses(node, bob, staged), [200]);

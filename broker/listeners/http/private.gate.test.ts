@@ -181,7 +181,7 @@ test('an owner opens a queue to all, and closes it again', () =>
 
 test('a user who loses the permission to a queue gets no more messages from an open feed or receive', () =>
   withSecrets(async ({ alice, eve }) => {
-    await alice('POST', '/v1/queues', { json: { name: 'open' } });
+    await alice('POST', '/v1/queues', { json: { name: 'open', shared: true } });
     const { cursor } = (await eve('GET', '/v1/feed?queue=open')).body;
     const waits = eve('POST', '/v1/queues/open/receive', { json: { waitMs: 60_000 } });
     await waitUntil(
@@ -276,7 +276,7 @@ test('leases end when their holder may not settle them any more, and no attempt 
     const alice = await as('alice');
     const bob = await as('bob');
     const admin = await as('admin');
-    await alice('POST', '/v1/queues', { json: { name: 'work' } });
+    await alice('POST', '/v1/queues', { json: { name: 'work', shared: true } });
     await send(alice, 'work');
     const wish = { name: 'worker', pattern: 'work', rights: ['consume'] };
     const token = (await bob('POST', '/v1/tokens', { json: wish })).body;

@@ -3,7 +3,7 @@ import { hasErrorCode } from '../../operations/has-error-code.ts';
 import { ageText, countText } from '../../text/number-text.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError } from '../command-error.ts';
-import { confirmFlag, planOnce } from '../confirm.ts';
+import { confirmFlag, planOnce, requirePermission } from '../confirm.ts';
 import { many } from '../option.ts';
 import { text } from '../print/output-view.ts';
 import type { RefusedItem } from '../print/report-error.ts';
@@ -40,6 +40,8 @@ export const takeBack = (kind: GroupKind) =>
       const leases = await leasesOf(kind, args, context);
       const last = lastAttemptText(leases);
       if (last !== undefined && !yes && !context.screen && !canAsk(context.shell)) {
+        // --yes would not help a user who lacks the permission.
+        await requirePermission(needsPermission(kind, 'redrive')(args), context);
         throw new CommandError('not_confirmed', `${last} Without a terminal, this needs --yes.`);
       }
       if (last !== undefined) {

@@ -17,7 +17,7 @@ interface Rig extends CommandRig {
 /** Ana's unique queue `q` moves its dead letters to `dlq`. Bob may only send to `q`. */
 const withQueues = (body: (rig: Rig) => Promise<void>, settings = {}) =>
   withCommands(async (rig) => {
-    await rig.run('queue create dlq');
+    await rig.run('queue create dlq --shared');
     await rig.run('queue create q --dedup-until end --keep-acked-ids --dead-to dlq --private');
     await rig.run('grant add bob q --publish');
     await using ana = await connect({ context: 'ana' });
@@ -97,8 +97,8 @@ const withParkedJob = (body: (rig: Rig, asLeo: Rig['run']) => Promise<void>) =>
       });
     }
     await rig.run('context use ana');
-    await rig.run('queue create parked --context leo');
-    await rig.run('queue create other --context leo');
+    await rig.run('queue create parked --shared --context leo');
+    await rig.run('queue create other --shared --context leo');
     await rig.run('grant add leo q --consume --publish');
     await sendAsBob(job);
 

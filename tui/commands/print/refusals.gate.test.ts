@@ -5,7 +5,7 @@ import { withCommands } from '../test/with-commands.ts';
 
 test('a second user learns the true reason of a refusal, and no owner of a private thing', () =>
   withCommands(async ({ run }) => {
-    await run('queue create open');
+    await run('queue create open --shared yes');
     await run('queue create hidden --private yes');
     await run('schedule create hourly --queue open --every 1h x');
     const reasons = {

@@ -159,7 +159,7 @@ test('a deleted message shows no payload, a second deletion says that it has end
     const refusal = await chasqui.queues
       .update('q', { private: false })
       .catch((error: Error) => error.message);
-    assert.match(refusal as string, 'To keep it, give private: true.');
+    assert.match(refusal as string, 'To keep them, give private: true, shared: false.');
   }));
 
 test("raising a subscription's time to live saves messages with their own, also those that it read from the past", () =>

@@ -278,7 +278,7 @@ test('responses cut off in a storm of sends and acks: every message is there exa
   withNodeAndClient(async (admin, node) => {
     const queues = ['q1', 'q2', 'q3', 'q4', 'q5'];
     for (const name of queues) {
-      await admin.queues.create({ name });
+      await admin.queues.create({ name, shared: true });
     }
     const ledger = new StormLedger();
     const token = await node.tokenOf('ada');
@@ -334,7 +334,7 @@ test('responses cut off in a storm of sends and acks: every message is there exa
 test('senders and a worker go on through restarts of the node, and nothing is lost or doubled', () =>
   withNodeAndClient(
     async (admin, node) => {
-      await admin.queues.create({ name: 'jobs' });
+      await admin.queues.create({ name: 'jobs', shared: true });
       await using client = await connect({
         nodes: node.url,
         token: await node.tokenOf('ada'),

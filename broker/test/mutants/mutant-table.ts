@@ -228,9 +228,14 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'access: every user can read a private queue',
-    find: "who === 'everyone' && !resource.options.private",
-    replace:
-      "who === 'everyone' && (!resource.options.private || (accessTable[action] as AccessRule).right === 'consume')",
+    find: '!options.private && !options.restricted',
+    replace: '!options.restricted',
+    killer: { simulator: 'cluster' },
+  },
+  {
+    name: 'access: every user can read a queue that is not shared',
+    find: '!options.private && !options.restricted',
+    replace: '!options.private',
     killer: { simulator: 'cluster' },
   },
   {

@@ -40,7 +40,7 @@ test('an aborted batch and a closed loop give back the messages that were on the
 
 test('only the caller of a poll can end it', () =>
   withNodeAndClient(async (admin, { url, tokenOf }) => {
-    await admin.queues.create({ name: 'jobs' });
+    await admin.queues.create({ name: 'jobs', shared: true });
     const ann = await tokenOf('ann');
     const bob = await tokenOf('bob');
     const headersOf = (token: string) => ({ authorization: `Bearer ${token}` });

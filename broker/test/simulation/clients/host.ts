@@ -8,10 +8,11 @@ import type { ClusterAccess, Guest } from './guest.ts';
 
 const maxDelayMs = 400;
 const given = [['consume'], ['publish'], ['publish', 'consume']] as const;
+const openings = [{ shared: true }, { private: false }];
 
 /**
- * An admin who makes queues private or public, and grants and revokes permissions. The guest tries
- * each changed grant at once.
+ * An admin who makes queues private, shared or neither, and grants and revokes permissions. The
+ * guest tries each changed grant at once.
  */
 export class Host implements Participant {
   readonly name = 'host';
@@ -31,7 +32,7 @@ export class Host implements Participant {
     while (!this.#world.isEnding) {
       const action = this.#random.weighted({ hide: 2, show: 1, grant: 3, revoke: 2 });
       if (action === 'hide' || action === 'show') {
-        await this.#alter(action === 'hide');
+        await this.#alter(action === 'hide' ? { private: true } : this.#random.pick(openings));
       } else {
         await this.#grant(action === 'grant' ? this.#random.pick(given) : undefined);
       }
@@ -39,15 +40,14 @@ export class Host implements Participant {
     }
   }
 
-  async #alter(isPrivate: boolean): Promise<void> {
+  async #alter(access: { private?: boolean; shared?: boolean }): Promise<void> {
     const { queues, actor } = this.#world;
     const queue = this.#random.pick(queues.names);
-    const alter = async (router: Router) =>
-      void (await router.updateQueue(actor, queue, { private: isPrivate }));
+    const alter = async (router: Router) => void (await router.updateQueue(actor, queue, access));
     await attempt(
       this.#world,
-      `host makes ${queue} ${isPrivate ? 'private' : 'public'}`,
-      ['queue_not_found'],
+      `host gives ${queue} ${JSON.stringify(access)}`,
+      ['queue_not_found', 'upgrade_needed'],
       alter,
     );
   }

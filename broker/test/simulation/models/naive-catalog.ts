@@ -14,6 +14,8 @@ export interface NaiveDefinition {
   readonly name: string;
   readonly owner: string;
   readonly isPrivate: boolean;
+  /** Whether every user may consume it. */
+  readonly isShared: boolean;
   /** A subscription's filter. */
   readonly filter: string;
   /** The start position of a subscription that begins in the past. */
@@ -95,7 +97,7 @@ export class NaiveCatalog {
       const known = this.named(kind, name ?? '');
       const isAsKnown = !ifDefinedAt || ifDefinedAt === known?.definedAt;
       if (known?.id === id && isAsKnown) {
-        this.#stand({ ...known, isPrivate: access.isPrivate, definedAt: offset });
+        this.#stand({ ...known, ...access, owner: known.owner, definedAt: offset });
       }
       return;
     }
@@ -167,7 +169,9 @@ export class NaiveCatalog {
 }
 
 function accessOf({ owner, options }: NonNullable<IEntry['groupDefined' | 'topicDefined']>) {
-  return { owner: owner ?? '', isPrivate: options?.private ?? false };
+  const isPrivate = options?.private ?? false;
+  const isShared = !isPrivate && !Reflect.get(options ?? {}, 'restricted');
+  return { owner: owner ?? '', isPrivate, isShared };
 }
 
 function isWildcard(level: string): boolean {

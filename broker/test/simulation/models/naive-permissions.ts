@@ -1,9 +1,9 @@
 import { Entry } from '../../../../proto/log/protobuf-types.ts';
-import type { NaiveCatalog } from './naive-catalog.ts';
+import type { NaiveCatalog, NaiveDefinition } from './naive-catalog.ts';
 
 interface State {
-  /** Queue or topic → its owner; undefined if it is public. */
-  readonly owners: ReadonlyMap<string, string | undefined>;
+  /** The queues and topics by name. */
+  readonly resources: ReadonlyMap<string, NaiveDefinition>;
   /** User, pattern and the owner to whom the grant is limited → permissions. */
   readonly grants: ReadonlyMap<string, readonly string[]>;
 }
@@ -15,7 +15,7 @@ interface State {
 export class NaivePermissions {
   readonly #catalog: NaiveCatalog;
   /** The states, indexed by the number of applied entries. */
-  readonly #states: State[] = [{ owners: new Map(), grants: new Map() }];
+  readonly #states: State[] = [{ resources: new Map(), grants: new Map() }];
 
   /** The offset of the entry that first gave each grant. */
   readonly #givenAt = new Map<string, number>();
@@ -34,10 +34,8 @@ export class NaivePermissions {
   applied(bytes: Uint8Array): void {
     const { grantDefined, featureLevelRaised } = Entry.decode(bytes);
     const before = this.#states.at(-1)!;
-    const resources = this.#catalog.definitions.filter(({ kind }) => kind !== 'subscription');
-    const owners = new Map(
-      resources.map(({ name, owner, isPrivate }) => [name, isPrivate ? owner : undefined]),
-    );
+    const named = this.#catalog.definitions.filter(({ kind }) => kind !== 'subscription');
+    const resources = new Map(named.map((one) => [one.name, one]));
     const grants = new Map(before.grants);
     if (grantDefined) {
       const key = `${grantDefined.user} ${grantDefined.grant?.pattern} ${grantDefined.owner ?? ''}`;
@@ -51,7 +49,7 @@ export class NaivePermissions {
       this.#limitToOwners(grants);
     }
     this.#level = level;
-    this.#states.push({ owners, grants });
+    this.#states.push({ resources, grants });
   }
 
   /** Level 5 limits each older grant to the owner who had its name when it was given. */
@@ -79,12 +77,13 @@ export class NaivePermissions {
       name,
     }: { readonly user: string; readonly permission: string | undefined; readonly name: string },
   ): { readonly sometimes: boolean; readonly always: boolean } {
-    const mayAt = ({ owners, grants }: State): boolean => {
-      if (!owners.has(name)) {
+    const mayAt = ({ resources, grants }: State): boolean => {
+      const resource = resources.get(name);
+      if (resource === undefined) {
         return false;
       }
-      const owner = owners.get(name);
-      if (owner === undefined || owner === user) {
+      const isOpen = permission === 'consume' ? resource.isShared : !resource.isPrivate;
+      if (isOpen || resource.owner === user) {
         return true;
       }
       return [...grants].some(([key, permissions]) => {

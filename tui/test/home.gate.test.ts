@@ -7,7 +7,7 @@ const test = testUnless(missingPackage('tmux'));
 test('on home a new user creates a queue and a topic, subscribes, sends, and sees both messages in the feed', () =>
   withUpCommand(narrow, async ({ terminal }) => {
     await terminal.until(
-      /T {2}watch a demo shop run.*No queues yet.*No topics yet.*Messages appear here/s,
+      /T {2}watch a demo shop run.*No queues yet.*No topics yet.*Messages that you may read/s,
     );
     await terminal.type('corders\rpfor the queue\r');
     await terminal.until(/Live feed.*orders +for the queue/s);

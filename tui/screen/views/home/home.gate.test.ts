@@ -29,7 +29,7 @@ test('the feed opens with the latest messages, the selection narrows it, and Esc
     assert.match(feedOf(await ui.press('j')), /queue orders.*for orders/s);
     assert.not.match(feedOf(ui.text), /bills|freezer/);
     assert.match(feedOf(await ui.press('<tab>')), /topic shop.*celsius.*-18/s);
-    assert.match(feedOf(await ui.press('j')), /subscription doors.*Messages appear here/s);
+    assert.match(feedOf(await ui.press('j')), /subscription doors.*Messages that you may read/s);
     await client.topic('shop').publish('door', { payload: 'open' });
     assert.not.match(feedOf(await ui.until(/shop\/door +open/)), 'freezer');
     assert.match(

@@ -1,4 +1,5 @@
-import { type CallOptions, type Chasqui, ChasquiError } from '../../client/client.ts';
+import type { CallOptions, Chasqui } from '../../client/client.ts';
+import { ChasquiError } from '../../client/internal.ts';
 import { hasErrorCode } from '../has-error-code.ts';
 
 /** One queue, topic, subscription or schedule of the demo, with the call that creates it. */

@@ -204,7 +204,7 @@ scenario("a queue's owner learns the user and the permission, and nothing else",
 scenario("a subscription's owner is not told to grant what only a token lacks", async (scene) => {
   const ofOlga = await registerUser(scene.rig.node.address, 'olga');
   await scene.asAdmin('POST', '/topics', { name: 'news' });
-  await scene.rig.rest('PUT', '/subscriptions/mail', { filter: 'news/#' }, ofOlga);
+  await scene.rig.rest('PUT', '/subscriptions/mail', { filter: 'news/#', shared: true }, ofOlga);
   const { token } = await scene.createToken({ name: 'secret-name', rights: ['publish'] });
   await keepTrying(() => scene.rig.rest('POST', '/subscriptions/mail/receive', {}, token));
 

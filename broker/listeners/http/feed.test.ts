@@ -32,7 +32,7 @@ const send = (call: Call, queue: string, ...messages: object[]): Promise<AppResp
 test('messages of every kind come as they were sent', () =>
   withBrokerEdge(async ({ as }) => {
     const ann = await as('ann');
-    await ann('POST', '/v1/queues', { json: { name: 'q' } });
+    await ann('POST', '/v1/queues', { json: { name: 'q', shared: true } });
     const { cursor } = (await ann('GET', '/v1/feed?queue=q')).body;
     const evil = '\u001b]0;owned\u0007\u202e"\\';
     await send(

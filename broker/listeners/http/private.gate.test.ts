@@ -299,7 +299,7 @@ test('leases end when their holder may not settle them any more, and no attempt 
       const [message] = (await take(alice)).body.messages;
       assert.is(message.attempt, 1);
       await alice('POST', '/v1/queues/work/settle', { json: { release: [message.lease] } });
-      await alice('PATCH', '/v1/queues/work', { json: { private: false } });
+      await alice('PATCH', '/v1/queues/work', { json: { shared: true } });
     }
   }));
 

@@ -61,7 +61,7 @@ export function testPlugins(title: string, { fileOf, LogStore }: Plugins): void 
         },
         async ({ address, running, token }) => {
           await using client = await connect({ nodes: address, token });
-          await client.queues.create({ name: 'orders' });
+          await client.queues.create({ name: 'orders', shared: true });
           await client.users.register({ username: 'eve', password: 'correct horse' });
           const socket = connectSocket(Number(new URL(running.addresses[1]!).port), '127.0.0.1');
           const lines = createInterface({ input: socket });

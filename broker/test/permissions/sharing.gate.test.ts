@@ -2,6 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type Chasqui, connect } from '../../../tui/client/client.ts';
 import { rejection } from '../../../tui/client/test/rejection.ts';
+import { withNodeAndClient } from '../../../tui/client/test/with-node.ts';
 import { type MqttNode, testsOnOneNode, withMqttNode } from '../mqtt/mqtt-node.ts';
 import { registerUser } from '../rig/test-users.ts';
 import { createKey, errorOf, sqsClient, withSqsNode } from '../sqs/sqs-node.ts';
@@ -227,6 +228,17 @@ test('below feature level 12, a new queue is shared, and a private one never ope
       assert.is((await rejection(change())).code, 'upgrade_needed');
     }
   }));
+
+test('a queue is still not shared after a restart', () =>
+  withNodeAndClient(
+    async (admin, node) => {
+      await admin.queues.create({ name: 'jobs' });
+      await using bob = await connect({ nodes: node.url, token: await node.tokenOf('bob') });
+      await node.restart();
+      assert.match(await refusalAt(bob, 'jobs'), 'jobs belongs to admin');
+    },
+    (directory) => `sqlite:${directory}/chasqui.db`,
+  ));
 
 test("SQS's CreateQueue refuses another user's queue until it is granted", () =>
   withSqsNode({}, async (node) => {

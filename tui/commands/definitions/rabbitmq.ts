@@ -46,7 +46,7 @@ const permissionsOf = { write: 'publish', read: 'consume', configure: 'admin' } 
 const reasons = {
   admin:
     'An administrator becomes an admin, who may use everything on this broker, also what is not in this file.',
-  open: 'The file has none. Unless the broker is closed, every user may use the imported queues and topics.',
+  open: 'The file has none. Unless the broker is closed, every user may send to the imported queues and use the topics. To consume a queue, a user needs a grant.',
   wider:
     "write for a queue's name also allows sending to it, and read for an exchange's name also allows reading its messages.",
 };

@@ -311,8 +311,9 @@ export class CatalogService {
   }
 
   /**
-   * Returns the options of a new queue or subscription. It is shared by default only while the
-   * cluster has a node that would not enforce anything else.
+   * Returns the options of a new queue or subscription. Below `restrictedGroupsLevel`, it is shared
+   * by default, because older nodes know no other access. The caller must have caught up with the
+   * catalog: a stale feature level would share it by mistake.
    */
   async withDefaultAccess<O extends AccessChoice>(given: O): Promise<O> {
     const options = this.withDefaultPrivacy(given);

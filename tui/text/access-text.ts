@@ -2,7 +2,7 @@
 // select.
 import type { ValuesByName } from './format-option-values.ts';
 
-/** Who may use a queue or subscription, for each kind of access. */
+/** A short description of each kind of access to a queue or subscription. */
 export const accessMeanings = {
   'not shared': 'only owner, admins and grantees consume',
   shared: 'every user may consume',

@@ -240,7 +240,7 @@ test('a stranger, another user and a token that may only publish read and take n
     }
     assert.equal(await takenCounts(node), before);
 
-    // The same requests reach the messages once Ana has given the grant.
+    // Ana's grant lets Bob's requests reach the messages, which proves that they are valid.
     await node.rest('PUT', `/grants/bob/${name}`, { rights: ['consume'] });
     const granted = await routesThatReveal(node, bob, requests);
     for (const route of ['receive', 'events', 'messages', 'finished']) {

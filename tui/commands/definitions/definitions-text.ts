@@ -59,7 +59,8 @@ export function changeRowText(row: ChangeRow): string {
       if (from === to) {
         return `    ${field}: ${valueText(field, to)} (set again, to take it over)`;
       }
-      const [before, after] = [from, to].map((value) => valueText(field, value));
+      const before = valueText(field, from);
+      const after = valueText(field, to);
       const hidden = field === 'webhook' && before === after ? ' (the hidden part differs)' : '';
       return `    ${field}: ${from === undefined ? '' : `${before} → `}${after}${hidden}`;
     }),

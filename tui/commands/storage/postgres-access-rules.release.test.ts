@@ -1,4 +1,4 @@
-// What a restore and a backup do with row-level security, and PostgreSQL's other access rules.
+// Tests restores and backups with row-level security and PostgreSQL's other access rules.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';

@@ -1,10 +1,10 @@
 // Addresses and certificates, as all built-in listeners check them.
 
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { readFileSync } from 'node:fs';
 import { ServerResponse } from 'node:http';
 import type { AddressInfo, Server } from 'node:net';
 import type { SecureContextOptions } from 'node:tls';
+import { readSmallFile } from '../../proto/shared/read-small-file.ts';
 import { isLoopbackHost } from '../../proto/shared/text/loopback.ts';
 import { readPemSetting, withoutPemText } from '../../proto/shared/text/pem-text.ts';
 import { withoutSecrets } from '../../proto/shared/text/redact-secrets.ts';
@@ -104,7 +104,7 @@ function trustingIntermediates(pem: string): string {
 
 function readPem<T>(option: string, file: string, parse: (pem: string) => T) {
   try {
-    const pem = readPemSetting(file, readFileSync);
+    const pem = readPemSetting(file, readSmallFile);
     return { pem, parsed: parse(pem) };
   } catch (cause) {
     const { code, message } = cause as NodeJS.ErrnoException;

@@ -1,7 +1,8 @@
 import { X509Certificate } from 'node:crypto';
-import { readFileSync, unwatchFile, watchFile } from 'node:fs';
+import { unwatchFile, watchFile } from 'node:fs';
 import type { Logger } from 'pino';
 import type { ReportEvent } from '../../proto/event-table.ts';
+import { readSmallFile } from '../../proto/shared/read-small-file.ts';
 import { isPemText, readPemSetting, withoutPemText } from '../../proto/shared/text/pem-text.ts';
 import type { ExpiringCertificate } from '../runtime/time/credential-expiry-monitor.ts';
 
@@ -144,7 +145,7 @@ const filesOf = ({ certificates }: RenewableCertificate): string[] =>
 function certificatesIn(setting: string): X509Certificate[] {
   try {
     const blocks =
-      readPemSetting(setting, readFileSync).match(
+      readPemSetting(setting, readSmallFile).match(
         /-----BEGIN [A-Z0-9 ]*CERTIFICATE-----[^-]+-----END[^\n]+/g,
       ) ?? [];
     return blocks.map((pem) => new X509Certificate(pem));

@@ -1,6 +1,6 @@
-import { readFileSync } from 'node:fs';
 import { errorCatalogue } from '../../proto/error-catalogue.ts';
 import { adminPasswordVariable } from '../../proto/node-settings.ts';
+import { readSmallFile } from '../../proto/shared/read-small-file.ts';
 import { isPemText } from '../../proto/shared/text/pem-text.ts';
 import { exactFileTextOf, fileTextOf } from '../../proto/shared/text/text-file.ts';
 import { fitsPasswordLimits } from '../auth/password-hasher.ts';
@@ -72,7 +72,7 @@ const reasons: Readonly<Record<string, string>> = {
 /** Reads the file that an option names. @throws SettingError */
 function readSettingFile(option: string, file: string, decode = fileTextOf): string {
   try {
-    return decode(readFileSync(file));
+    return decode(readSmallFile(file));
   } catch (error) {
     const { code = '', message } = error as NodeJS.ErrnoException;
     throw new SettingError(`--${option} ${file}`, `${reasons[code] ?? message}.`);

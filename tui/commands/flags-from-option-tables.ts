@@ -1,6 +1,5 @@
 // Turns the tables of proto/options.ts into command-line flags, and their values back into text.
 
-import { readFileSync } from 'node:fs';
 import {
   type OptionSpec,
   type OptionTable,
@@ -11,6 +10,7 @@ import {
   withoutPercentSign,
 } from '../../proto/option-spec.ts';
 import { mapOptions, type OptionPatch, type OptionValue } from '../../proto/options.ts';
+import { readSmallFile } from '../../proto/shared/read-small-file.ts';
 import { fileTextOf, NotTextError } from '../../proto/shared/text/text-file.ts';
 import {
   flagKey,
@@ -162,7 +162,7 @@ function readSecret(typed: string): string {
 function readSecretFile(file: string): string {
   let text: string;
   try {
-    text = fileTextOf(readFileSync(file));
+    text = fileTextOf(readSmallFile(file));
   } catch (error) {
     const { message } = error as Error;
     throw new CommandError(

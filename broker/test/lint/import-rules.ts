@@ -37,6 +37,7 @@ const belowScreen = [
 
 export const layers: readonly Layer[] = [
   { at: ['proto/shared/text/text-file.ts'], ours: [], packages: ['@exodus/bytes'], node: false },
+  { at: ['proto/shared/read-small-file.ts'], ours: [], packages: [], node: ['node:fs'] },
   { at: ['proto/'], ours: [], packages: ['typebox', 'protobufjs'], node: false },
   { at: ['broker/core/'], ours: ['proto/'], packages: [], node: false },
   {

@@ -1,5 +1,5 @@
-import { readFileSync } from 'node:fs';
 import { type ConnectionOptions, getCACertificates } from 'node:tls';
+import { readSmallFile } from '../../../proto/shared/read-small-file.ts';
 import { isLoopbackHost } from '../../../proto/shared/text/loopback.ts';
 import { readPemSetting } from '../../../proto/shared/text/pem-text.ts';
 import { invalid } from '../../partition-rules.ts';
@@ -89,7 +89,7 @@ function readAuthority(authority: string): string | string[] {
     return [...getCACertificates('default'), ...getCACertificates('system')];
   }
   try {
-    return readPemSetting(authority, readFileSync);
+    return readPemSetting(authority, readSmallFile);
   } catch (error) {
     throw new StorageError(
       'invalid',

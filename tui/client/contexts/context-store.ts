@@ -1,8 +1,8 @@
 import { randomBytes, X509Certificate } from 'node:crypto';
-import { readFileSync } from 'node:fs';
 import { mkdir, rename, rm, writeFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { readSmallFile } from '../../../proto/shared/read-small-file.ts';
 import {
   brokenPemText,
   certificatesOf,
@@ -244,7 +244,7 @@ export function readCaCertificates(setting: string): string {
 
 function readCertificateFile(name: string): string {
   // No shell expands the `~` of `--ca=~/ca.pem`, or of a form.
-  const bytes = readFileSync(name.startsWith('~/') ? join(homedir(), name.slice(1)) : name);
+  const bytes = readSmallFile(name.startsWith('~/') ? join(homedir(), name.slice(1)) : name);
   if (isDer(bytes)) {
     return new X509Certificate(bytes).toString();
   }

@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
-import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
+import { readSmallFile } from '../../../proto/shared/read-small-file.ts';
 import { fileTextOf } from '../../../proto/shared/text/text-file.ts';
 import type { ServeSettings } from './node-options.ts';
 
@@ -10,7 +10,7 @@ export const hostOf = (url: string): string => new URL(url).hostname.replace(/^\
 /** Whether a certificate file lacks this host. An unreadable file is left to the node's error. */
 export function lacksHost(file: string, host: string): boolean {
   try {
-    const certificate = new X509Certificate(fileTextOf(readFileSync(file)));
+    const certificate = new X509Certificate(fileTextOf(readSmallFile(file)));
     const match = isIP(host) === 0 ? certificate.checkHost(host) : certificate.checkIP(host);
     return match === undefined;
   } catch {

@@ -1,6 +1,6 @@
-import { readFileSync } from 'node:fs';
 import type { ClusterSettings } from '../../../broker/start/cluster-settings-types.ts';
 import { clusterSettingTable, clusterDefaults as defaults } from '../../../proto/node-settings.ts';
+import { readSmallFile } from '../../../proto/shared/read-small-file.ts';
 import { replicationFactorMax } from '../../../proto/shared/replication-factor-rules.ts';
 import { withoutSecrets } from '../../../proto/shared/text/redact-secrets.ts';
 import { usageError } from '../command-error.ts';
@@ -92,7 +92,7 @@ function secretOf(file: string | undefined, variable: string | undefined): strin
  */
 export function readSecret(file: string, what: string): string {
   try {
-    return readFileSync(file, 'utf8').trim();
+    return readSmallFile(file).toString().trim();
   } catch (error) {
     throw usageError(`${what}: ${(error as Error).message}`);
   }

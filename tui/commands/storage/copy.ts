@@ -1,5 +1,5 @@
-import { readFileSync } from 'node:fs';
 import type { CopiedStore } from '../../../broker/admin/copy-store.ts';
+import { readSmallFile } from '../../../proto/shared/read-small-file.ts';
 import { fileTextOf } from '../../../proto/shared/text/text-file.ts';
 import { bytesText, countText } from '../../text/number-text.ts';
 import { defineCommand } from '../command.ts';
@@ -58,7 +58,7 @@ export const copy = defineCommand({
 
 function readUrl(file: string): string {
   try {
-    return fileTextOf(readFileSync(file)).trim();
+    return fileTextOf(readSmallFile(file)).trim();
   } catch (error) {
     throw usageError(`--to-file: ${(error as Error).message}`);
   }

@@ -1,5 +1,5 @@
 import { ChasquiError } from '../chasqui-error.ts';
-import type { ReceivedMessage } from '../receive/received-message.ts';
+import { ReceivedMessage } from '../receive/received-message.ts';
 import { callAfter } from '../transport/timers.ts';
 import { AsyncContextTracker } from './async-context-tracker.ts';
 
@@ -42,6 +42,8 @@ export class JobRun {
   readonly aborter = new AbortController();
   /** Set when the handler's time is up. Its return then acks nothing. */
   overdue: Interruption | undefined;
+  /** Set when a stop from outside the handler has fired its signal. */
+  #stopped: Interruption | undefined;
   /** Starts the last wait for the handler. Undefined once the handler has ended. */
   #abandonSoon: (() => void) | undefined;
   /** Whether the handler has taken its signal. It may then return early when the signal fires. */
@@ -86,6 +88,33 @@ export class JobRun {
       this.#abandonSoon();
     }
     this.aborter.abort(reason);
+  }
+
+  /** Fires the signal with `signalReason` because the worker stops, but sets no time limit. */
+  stop(reason: Interruption, signalReason: unknown): void {
+    // A handler that stops its own worker knows how far its work has come.
+    if (this.#abandonSoon !== undefined && !this.isCaller) {
+      this.#stopped = reason;
+    }
+    this.aborter.abort(signalReason);
+  }
+
+  /**
+   * The reason why the handler's return must not ack a message, if there is one. A handler whose
+   * signal has fired may have left its work undone.
+   */
+  reasonToDistrustReturn(message: ReceivedMessage, isLeased: boolean): Error | undefined {
+    if (isLeased) {
+      return this.hasSignal ? this.#stopped : undefined;
+    }
+
+    const { signal } = this.aborter;
+    const reason =
+      this.hasSignal && signal.aborted ? signal.reason : ReceivedMessage.abortReasonOf(message);
+    if (reason === undefined) {
+      return undefined;
+    }
+    return reason?.code === 'stale_lease' ? reason : new ChasquiError('stale_lease');
   }
 
   /** Calls the handler. Resolves when it has ended or is abandoned, and never rejects. */

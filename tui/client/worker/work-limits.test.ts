@@ -102,6 +102,23 @@ for (const concurrency of [1, 3]) {
     }));
 }
 
+test('a worker that pauses because its concurrency is lowered reports that each time', () =>
+  withWorker(async ({ queue, jobs, options, pass, errors }) => {
+    queue.push(...Array.from({ length: 15 }, (_, index) => index));
+    const worker = jobs.work(() => never, { ...options, concurrency: 15, timeoutMs: 100 });
+    const limitErrors = () =>
+      errors.filter((one) => (one as ChasquiError).code === 'limit_reached').length;
+    await waitUntil('all run', () => worker.running === 15);
+    await pass(100 + abandonMs);
+    await waitUntil('all have failed', () => queue.leases('nack').length === 15);
+
+    const seen = [2, 1, 15, 2].map((concurrency) => {
+      worker.concurrency = concurrency;
+      return `${worker.state} ${limitErrors()}`;
+    });
+    assert.equal(seen, ['paused 1', 'paused 1', 'polling 1', 'paused 2']);
+  }));
+
 test('a stop lets jobs end as usual for the grace time, and then gives the others back', () =>
   withWorker(async ({ queue, jobs, options, pass, stop }) => {
     queue.push('done', 'fails', 'loops', 'hangs');

@@ -31,8 +31,8 @@ export interface WorkOptions extends ReceiveOptions {
   readonly timeoutMs?: number | undefined;
   /**
    * How long running handlers may continue after a stop, in ms. After that time, their signal is
-   * aborted and their messages are released. By default the signal is aborted at once, and the
-   * message of a handler that returns is still acked. A stop waits for `onDone` and `onDead`
+   * aborted and their messages are released. By default the signal is aborted at once, and only a
+   * handler that has not taken it may still finish its job. A stop waits for `onDone` and `onDead`
    * within this time too, and by default for five seconds.
    */
   readonly stopGraceMs?: number | undefined;

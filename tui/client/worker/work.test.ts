@@ -129,7 +129,7 @@ test('stopping signals the handlers, waits for them, and gives back what was fet
             throw signal.reason;
           }
         },
-        { concurrency: 2, signal: aborter.signal },
+        { concurrency: 2, signal: aborter.signal, onError() {} },
       )
       .then(() => {
         stopped = true;
@@ -140,9 +140,8 @@ test('stopping signals the handlers, waits for them, and gives back what was fet
     done.open();
     await work;
     assert.equal(signalled, ['enough', 'enough']);
-    assert.equal(queue.leases('ack'), ['lease-1']);
-    // The handler that gave up because of the stop has not failed: no attempt is counted.
-    assert.equal(queue.leases('release'), ['lease-2']);
+    // A handler that gave up because of the stop has not failed: no attempt is counted.
+    assert.equal(queue.leases('release').sort(), ['lease-1', 'lease-2']);
   });
 });
 
@@ -290,9 +289,10 @@ test('closing the client stops its work', async () => {
   queue.push(1);
   await withClient(queue.script, async ({ client }) => {
     const started = gate();
-    const work = client.queue('jobs').work(async (_message, { signal }) => {
+    const work = client.queue('jobs').work(async (message, { signal }) => {
       started.open();
       await new Promise((resolve) => signal.addEventListener('abort', resolve));
+      await message.ack();
     });
     await started.opened;
     await client.close();

@@ -19,6 +19,7 @@ import {
   onAbort,
   sleep,
 } from '../transport/timers.ts';
+import { AbandonedHandlers } from './abandoned-handlers.ts';
 import { startInOwnTick, startInThisTick } from './handler-time-slicing.ts';
 import { interruptionError, JobContext, type JobOutcome, JobRun } from './job-run.ts';
 import { PrefetchSizer, staleMs } from './prefetch-sizer.ts';
@@ -32,7 +33,9 @@ export type { WorkOptions } from './work-options.ts';
  * Processes one message. Return to ack it, throw to retry it with backoff, or throw `Reject` to
  * make it a dead letter. The return value is ignored, unless the option `results` is set. `signal`
  * fires at the timeout, at a stop, at a cancel, or when the lease is lost. Its `reason.kind` says
- * which. A cancel inside the handler itself does not fire it, and nor does an ack of its own lease.
+ * which. A handler that takes `signal`, and returns after it has fired, may have left its work
+ * undone, so its message is not acked. Call `message.ack()` if the work is done. A cancel inside
+ * the handler itself does not fire the signal, and nor does an ack of its own lease.
  */
 export type Handler<Payload = unknown> = (
   message: ReceivedMessage<Payload>,
@@ -83,11 +86,6 @@ export const nackBackoff: Backoff = { baseMs: 1_000, maxMs: 300_000 };
  * repeats their jobs.
  */
 const unconfirmedPerSlot = 16;
-/**
- * The abandoned handlers beyond `concurrency` at which a worker pauses. A job that hangs in each of
- * its attempts stays below it, and a service that hangs for all jobs gets no flood of calls.
- */
-const spareAbandoned = 10;
 const endOfPoll = new Error('The worker has ended its poll.');
 const fullDiskBackoff: Backoff = { baseMs: 100, maxMs: 5_000 };
 
@@ -113,8 +111,10 @@ export class Worker implements WorkerControls {
   #starting = 0;
   /** The number of calls of the handler that have not ended and are not abandoned. */
   #calls = 0;
-  /** The number of abandoned handlers that still run. */
-  #abandoned = 0;
+  readonly #abandoned = new AbandonedHandlers(() => {
+    this.#reportAbandoned();
+    this.#goOn();
+  });
   #isPausedByProgram = false;
   #stopping = false;
   /** Aborts when the worker stops taking messages. */
@@ -163,7 +163,7 @@ export class Worker implements WorkerControls {
   }
 
   get running(): number {
-    return this.#calls + this.#abandoned;
+    return this.#calls + this.#abandoned.count;
   }
 
   get concurrency(): number {
@@ -176,6 +176,7 @@ export class Worker implements WorkerControls {
     }
     this.#concurrency = requireIntegerInRange('concurrency', value, 1, limits.leasedMax);
     this.#replan();
+    this.#reportAbandoned();
   }
 
   pause(): void {
@@ -292,7 +293,7 @@ export class Worker implements WorkerControls {
         if (stopGraceMs !== undefined) {
           job.expire(reason);
         } else {
-          job.aborter.abort(timeoutMs === undefined ? cause : reason);
+          job.stop(reason, timeoutMs === undefined ? cause : reason);
         }
       }
     };
@@ -321,11 +322,7 @@ export class Worker implements WorkerControls {
   }
 
   get #isPaused(): boolean {
-    return this.#isPausedByProgram || this.#abandoned >= this.#abandonedMax;
-  }
-
-  get #abandonedMax(): number {
-    return this.#concurrency + spareAbandoned;
+    return this.#isPausedByProgram || this.#abandoned.areTooManyFor(this.#concurrency);
   }
 
   #untilWoken(): Promise<void> {
@@ -468,11 +465,7 @@ export class Worker implements WorkerControls {
     this.#calls -= 1;
 
     const endings = messages.map((message, index) => {
-      // A Reject counts even when it is late: a retry would repeat what must not be repeated.
-      const isLate =
-        job.overdue !== undefined && !message.settled && !(end.error instanceof Reject);
-      let ownEnd = failed[index];
-      ownEnd ??= isLate ? { error: job.overdue } : this.#unlessCutShort(message, end, job);
+      const ownEnd = failed[index] ?? this.#outcomeOf(message, end, job);
       if ('error' in ownEnd) {
         trace?.fail(index, ownEnd.error);
       }
@@ -480,7 +473,8 @@ export class Worker implements WorkerControls {
     });
     trace?.end();
     if (end.abandoned !== undefined) {
-      this.#abandon(end.abandoned, messages);
+      this.#abandoned.add(end.abandoned, messages);
+      this.#reportAbandoned();
     }
 
     // The ack of a result may wait for disk space. Until it is done, a stop must reach it.
@@ -493,42 +487,28 @@ export class Worker implements WorkerControls {
     this.#jobs.delete(messages[0]!);
   }
 
-  /**
-   * Turns a return into a failure if the lease is lost and the handler was signalled: it may have
-   * left its work undone.
-   */
-  #unlessCutShort(
-    message: ReceivedMessage,
-    end: JobOutcome,
-    { hasSignal, aborter }: JobRun,
-  ): JobOutcome {
-    if ('error' in end || message.settled || this.#heartbeat.holds(message)) {
+  /** The outcome of a job for one of its messages. */
+  #outcomeOf(message: ReceivedMessage, end: JobOutcome, job: JobRun): JobOutcome {
+    // A Reject counts even when it is late: a retry would repeat what must not be repeated.
+    if (message.settled || end.error instanceof Reject) {
+      return end;
+    }
+    if (job.overdue !== undefined) {
+      return { error: job.overdue };
+    }
+    if ('error' in end) {
       return end;
     }
 
-    const wasJobSignalled = hasSignal && aborter.signal.aborted;
-    const reason = wasJobSignalled ? aborter.signal.reason : ReceivedMessage.abortReasonOf(message);
-    if (reason === undefined) {
-      return end;
-    }
-    return { error: reason?.code === 'stale_lease' ? reason : new ChasquiError('stale_lease') };
+    const error = job.reasonToDistrustReturn(message, this.#heartbeat.holds(message));
+    return error === undefined ? end : { error };
   }
 
-  #abandon(ended: Promise<unknown>, messages: readonly ReceivedMessage[]): void {
-    void ended.then(() => {
-      for (const message of messages) {
-        void ReceivedMessage.releaseIfCancelled(message);
-      }
-      this.#abandoned -= 1;
-      this.#goOn();
-    });
-
-    this.#abandoned += 1;
-    if (this.#abandoned !== this.#abandonedMax || this.#stopping) {
-      return;
+  /** Tells the program when abandoned handlers begin to pause the worker. */
+  #reportAbandoned(): void {
+    if (!this.#stopping) {
+      this.#abandoned.reportNewPause(this.#concurrency, this.#options.onError);
     }
-    const detail = `The worker takes no messages until an abandoned handler ends (${this.#abandoned} still running). Restart the process if they hang, and pass the handler's signal to everything that it awaits.`;
-    this.#options.onError(new ChasquiError('limit_reached', { detail }), messages[0]!);
   }
 
   /** Reports a failure, and settles the message unless the handler has done so. */

@@ -20,7 +20,7 @@ export const encodeUtf8 = (text: string): Uint8Array => asPayload(encoder.encode
  * byte order mark is kept.
  */
 export const decodeUtf8 = (bytes: Uint8Array, start?: number, end?: number): string =>
-  decoder.decode(bytes.subarray(start, end));
+  decoder.decode(start === undefined && end === undefined ? bytes : bytes.subarray(start, end));
 
 /**
  * The number of bytes of a text in UTF-8. Each send needs several, and the web can only encode the

@@ -152,7 +152,12 @@ export type { ReceivedMessage } from './receive/received-message.ts';
 export type { CreateOptions } from './resources/create-if-not-exists.ts';
 export type { BatchOptions, LoopOptions } from './resources/group-client.ts';
 export type { WhyOptions } from './resources/groups.ts';
-export type { AckOptions, EndedMessage } from './resources/job-result-encoding.ts';
+export type {
+  AckOptions,
+  EndedMessage,
+  FinishedJob,
+  FinishedJobs,
+} from './resources/job-result-encoding.ts';
 export type { SendOptions } from './resources/low-level-message-calls.ts';
 export type {
   CountOptions,

@@ -1,4 +1,5 @@
 import { escapeForTerminal } from '../../proto/shared/text/json/escape-for-terminal.ts';
+import { stringifyExactJson } from '../../proto/shared/text/json/exact-json.ts';
 
 /**
  * Characters that a terminal would execute or hide: controls, bidi controls, invisible characters
@@ -43,5 +44,5 @@ export function safeLines(text: string): string {
 
 /** Encodes a value as one JSON line that is safe on a terminal. */
 export function safeJson(value: unknown): string {
-  return escapeForTerminal(JSON.stringify(value) ?? 'null');
+  return escapeForTerminal(stringifyExactJson(value) ?? 'null');
 }

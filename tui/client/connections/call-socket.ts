@@ -7,6 +7,7 @@ import {
   opcodes,
   WebSocketReader,
 } from '../../../proto/calls/websocket-framing.ts';
+import { parseExactJson } from '../../../proto/shared/text/json/exact-json.ts';
 import { keepPayloadText } from '../receive/payload-bytes.ts';
 import { ExchangeError } from '../transport/http-exchange.ts';
 import { abortGraceMs } from '../transport/long-poll-exchange.ts';
@@ -445,10 +446,11 @@ function parseResult({ kind }: MessageCall, response: SocketResponseReader): unk
   }
 
   const body = response.body();
-  const result = JSON.parse(body.toString());
-  if (kind === 'receiveJson') {
-    keepPayloadText(body, result);
+  if (kind !== 'receiveJson') {
+    return JSON.parse(body.toString());
   }
+  const result = parseExactJson(body);
+  keepPayloadText(body, result);
   return result;
 }
 

@@ -8,6 +8,7 @@ import { RetryBudget, type RetryBudgetOptions } from '../transport/retry-budget.
 import { sleep } from '../transport/timers.ts';
 import { fetchingTokenSource, type TokenSource } from '../transport/token-source.ts';
 import type { MethodUsage } from '../unknown-option-checks.ts';
+import { withoutBigints } from './payload-bytes.ts';
 import { PublishedMessage } from './published-message.ts';
 
 export interface FeedOptions {
@@ -73,7 +74,7 @@ export class FeedMessage<Payload = unknown> extends PublishedMessage<Payload> {
 
   /** The message in the REST API's format. */
   toJSON(): FeedMessageJson {
-    return this.#json;
+    return withoutBigints(this.#json);
   }
 }
 

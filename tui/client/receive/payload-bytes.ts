@@ -1,4 +1,9 @@
 import { decodeBase64, encodeUtf8 } from '../../../proto/shared/bytes.ts';
+import {
+  bigintAsRawJson,
+  isOrdinary,
+  stringifyExactJson,
+} from '../../../proto/shared/text/json/exact-json.ts';
 import { type ByteRange, findValues } from '../../../proto/shared/text/json/json-scan.ts';
 
 /** The payload fields of a message in the REST API. */
@@ -78,6 +83,12 @@ class PayloadOrigin extends SameObject {
     this.#index = index;
   }
 
+  static copy(from: object, to: object): void {
+    if (#index in from) {
+      new PayloadOrigin(to, from.#payloads, from.#index);
+    }
+  }
+
   static textOf(message: object): Uint8Array | undefined {
     return #index in message ? message.#payloads.at(message.#index) : undefined;
   }
@@ -87,7 +98,7 @@ const isObject = (value: unknown): value is object => typeof value === 'object' 
 
 /**
  * Links each message of the parsed response `body` to its payload's original text in `json`,
- * because parsing loses long numbers, spaces and repeated names.
+ * because parsing loses long decimals, spaces and repeated names.
  */
 export function keepPayloadText(json: Uint8Array, body: unknown): void {
   if (!isObject(body)) {
@@ -128,5 +139,27 @@ export function payloadBytes(message: PayloadJson): Uint8Array {
   if (payloadText !== undefined) {
     return encodeUtf8(payloadText);
   }
-  return PayloadOrigin.textOf(message) ?? encodeUtf8(JSON.stringify(payload));
+  return PayloadOrigin.textOf(message) ?? encodeUtf8(stringifyExactJson(payload));
+}
+
+/** Returns a message that `JSON.stringify` can write, although its payload may hold a bigint. */
+export function withoutBigints<Message extends PayloadJson>(message: Message): Message {
+  if (isOrdinary(message.payload)) {
+    return message;
+  }
+  const copy = { ...message, payload: withRawIntegers(message.payload) };
+  PayloadOrigin.copy(message, copy);
+  return copy;
+}
+
+function withRawIntegers(value: unknown): unknown {
+  if (Array.isArray(value)) {
+    return value.map(withRawIntegers);
+  }
+  if (!isObject(value) || Object.getPrototypeOf(value) === null) {
+    return bigintAsRawJson(value);
+  }
+  return Object.fromEntries(
+    Object.entries(value).map(([name, one]) => [name, withRawIntegers(one)]),
+  );
 }

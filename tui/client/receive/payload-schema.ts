@@ -1,4 +1,5 @@
 import { isAnyArrayBuffer } from '../../../proto/shared/bytes.ts';
+import { parseExactText } from '../../../proto/shared/text/json/exact-json.ts';
 import { isJsonContent } from '../../../proto/shared/text/json/json-scan.ts';
 import { ChasquiError, type Issue } from '../chasqui-error.ts';
 import { encodeJson, invalidFieldError } from '../send/encode-json.ts';
@@ -165,7 +166,7 @@ function asReceived(message: OutgoingMessage | undefined): unknown {
       'is not a JSON value: send bytes and plain text through a handle without a schema',
     );
   }
-  return JSON.parse(encodeJson(payload, '/payload'));
+  return parseExactText(encodeJson(payload, '/payload'));
 }
 
 function refusalIn(result: Result): Refusal | undefined {

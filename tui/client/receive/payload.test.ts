@@ -1,12 +1,17 @@
 import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { z } from 'zod';
 import { jsonText } from '../../../broker/test/rig/samples/json-text-arbitrary.ts';
+import { parseExactText } from '../../../proto/shared/text/json/exact-json.ts';
 import type { Chasqui } from '../chasqui.ts';
+import { connect } from '../connect.ts';
 import { rejection } from '../test/rejection.ts';
+import { sendUntilOnSocket } from '../test/send-until-on-socket.ts';
 import { withClient } from '../test/with-client.ts';
-import { withNodeAndClient } from '../test/with-node.ts';
+import { withNode, withNodeAndClient } from '../test/with-node.ts';
 import type { FeedMessage } from './follow-feed.ts';
+import type { PayloadJson } from './payload-bytes.ts';
 import type { PublishedMessage } from './published-message.ts';
 
 const contentType = 'application/json';
@@ -53,7 +58,7 @@ test('any JSON text that is sent as bytes comes back byte by byte, white space a
       );
       assert.equal(
         received.map((message) => message.json()),
-        got.map((text) => JSON.parse(text)),
+        got.map((text) => parseExactText(text)),
       );
     };
     check('feed', await watch(client, texts.length, () => client.queue('q').send(messages)));
@@ -66,16 +71,84 @@ test('any JSON text that is sent as bytes comes back byte by byte, white space a
     check('topic', kept);
   }));
 
-test('json() rounds long integers unless they are asked for as bigint', () =>
+const long = 1234567890123456789n;
+/** A payload with integers that need a bigint, and with large numbers that do not. */
+const order = {
+  id: long,
+  n: [-9007199254740993n, 10n ** 21n],
+  js: [2 ** 60, 1e20, 1e21, 0.1 + 0.2],
+};
+
+for (const transport of ['auto', 'rest'] as const) {
+  test(`long integers survive each way to read a message, with the transport ${transport}`, () =>
+    withNode(async ({ url, adminToken }) => {
+      await using client = await connect({ nodes: url, refreshToken: adminToken, transport });
+      await client.queues.create({ name: 'jobs' });
+      await client.queues.create({ name: 'q' });
+      await client.topics.create({ name: 't' });
+      if (transport === 'auto') {
+        await sendUntilOnSocket(client);
+      }
+      const queue = client.queue('q');
+
+      const [fed] = await watch(client, 1, () => queue.send({ payload: order, dedupId: 'one' }));
+      await client.topic('t').publish('', { payload: order, retain: true });
+      const [stored] = await Array.fromAsync(client.topic('t').read());
+      const [retained] = await Array.fromAsync(client.topic('t').latest());
+      const seen: Record<string, unknown> = {
+        feed: fed!.json(),
+        read: stored!.json(),
+        latest: retained!.json(),
+        feedAsText: (parseExactText(JSON.stringify(fed)) as PayloadJson).payload,
+        readAsText: (parseExactText(JSON.stringify(stored)) as PayloadJson).payload,
+        browse: (await queue.browse()).messages[0]!.payload,
+        status: (await client.messages.status(fed!.id)).payload,
+      };
+
+      const [delivery] = await client.messages.receive('q');
+      seen.delivery = delivery!.payload;
+      await queue.settle({ release: [delivery!.lease] });
+      const worker = queue.work((message) => message.json(), { results: true });
+      seen.ended = (await client.messages.ended(fed!.id)).result;
+      seen.request = await queue.request({ payload: order });
+      seen.find = (await queue.find('one'))!.result;
+      await worker.stop();
+      const [finished] = (await queue.finished()).messages;
+      seen.finishedPayload = finished!.payload;
+      seen.finishedResult = finished!.result;
+
+      for (const [way, value] of Object.entries(seen)) {
+        assert.equal(value, order, way);
+      }
+    }));
+}
+
+test('json() rounds with bigint: false, and gives each unsafe integer as a bigint with true', () =>
   withNodeAndClient(async (client) => {
     await client.queues.create({ name: 'q' });
-    const text =
-      '{"id":1688888483063664642,"n":[-9007199254740993,9007199254740991],"s":"1688888483063664642","x":1e20}';
-    await client.queue('q').send({ payload: Buffer.from(text), contentType });
+    await client.queue('q').send({ payload: [long, 2 ** 60, 7n] });
     const [message] = await client.queue('q').receiveBatch();
-    assert.equal(message!.json(), JSON.parse(text));
-    const exact = { id: 1688888483063664642n, n: [-9007199254740993n, 9007199254740991] };
-    assert.equal(message!.json({ bigint: true }), { ...exact, s: '1688888483063664642', x: 1e20 });
+
+    assert.equal(message!.json(), [long, 2 ** 60, 7]);
+    assert.equal(message!.json({ bigint: false }), [Number(long), 2 ** 60, 7]);
+    assert.equal(message!.json({ bigint: true }), [long, 1152921504606847000n, 7]);
+  }));
+
+test('a schema and a schedule get a long integer unchanged', () =>
+  withNodeAndClient(async (client) => {
+    await client.queues.create({ name: 'q' });
+    const queue = client.queue('q', { schema: z.object({ id: z.bigint() }) });
+    const schedule = { queue: 'q', everyMs: 3_600_000, message: { payload: { id: long } } };
+    await queue.send(schedule.message);
+    await client.schedules.create('hourly', schedule);
+    const found = await client.schedules.create('hourly', schedule, { ifNotExists: true });
+    await client.schedules.run('hourly');
+
+    const received = await queue.receiveBatch({ max: 2 });
+    assert.equal(
+      [found.message.payload, ...received.map((message) => message.json())],
+      [{ id: long }, { id: long }, { id: long }],
+    );
   }));
 
 test('binary payloads arrive as bytes', () =>
@@ -118,7 +191,12 @@ test('a value that would arrive as another one is refused, with its path', () =>
         [Number.NaN, '/payload', /is NaN/],
         [Number.NEGATIVE_INFINITY, '/payload', /is -Infinity/],
         [() => 1, '/payload', /is not a JSON value/],
-        [{ total: [1, 2n] }, '/payload/total/1', /BigInt/],
+        [{ total: [1, Number.NaN] }, '/payload/total/1', /is NaN/],
+        [{ id: 1n, a: { b: 1 / 0 } }, '/payload/a/b', /is Infinity/],
+        [{ at: new Date('soon'), pad: 'x'.repeat(1_000) }, '/payload/at', /invalid Date/],
+        [new Date('soon'), '/payload', /invalid Date/],
+        [[{ toJSON: () => ({ n: 0 / 0 }) }], '/payload/0/n', /is NaN/],
+        [{ samples: Float32Array.of(1, 0 / 0) }, '/payload/samples/1', /is NaN/],
         [circular, '/payload/list/0/circular', /circular/],
       ];
       for (const [payload, path, says] of wrong) {
@@ -147,21 +225,12 @@ test('values inside an object become JSON as JavaScript does it', () =>
     const own = { toJSON: () => ({ own: {} }) };
     await client
       .queue('q')
-      .send({ payload: { at, own, none: undefined, nan: Number.NaN, call: () => 1, empty: {} } });
+      .send({ payload: { at, own, none: undefined, nil: null, call: () => 1, empty: {} } });
     const [message] = await client.queue('q').receiveBatch();
     assert.is(
       message!.text(),
-      '{"at":"1970-01-01T00:00:00.000Z","own":{"own":{}},"nan":null,"empty":{}}',
+      '{"at":"1970-01-01T00:00:00.000Z","own":{"own":{}},"nil":null,"empty":{}}',
     );
   }));
-
-test('a bigint in any other request is a ChasquiError too', () =>
-  withClient(
-    () => ({ body: {} }),
-    async ({ client }) => {
-      const create = async () => client.queues.create({ name: 'q', maxLength: 1n as never });
-      assert.is((await rejection(create())).issues[0]?.path, '/maxLength');
-    },
-  ));
 
 test.run();

@@ -51,10 +51,10 @@ test('a wrong progress is dropped by the SDK and refused by the node, and an ext
       { outcome: 'extended', leaseUntil: message!.leaseUntil.toISOString() },
     ]);
     const warnings = await warningsOf(() =>
-      [0 / 0, 'ñ'.repeat(512), 1n].map((value) => message!.progress(value)),
+      [{ id: 2n ** 60n }, 0 / 0, 'ñ'.repeat(512)].map((value) => message!.progress(value)),
     );
     assert.is(warnings.length, 1);
-    assert.match(warnings[0]!, /jobs: a progress was dropped.*progress is NaN/);
+    assert.match(warnings[0]!, /jobs: a progress was dropped.*would be rounded/);
   }));
 
 test('a sender who has lost the permission for a private queue sees the state of the message, but not its progress', () =>

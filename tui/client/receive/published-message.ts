@@ -1,6 +1,7 @@
 import type { FeedMessage as FeedMessageJson } from '../../../proto/http/feeds.ts';
 import { decodeUtf8, joinBytes } from '../../../proto/shared/bytes.ts';
 import { jobNameOf } from '../../../proto/shared/text/job-name-header.ts';
+import { parseExactJson } from '../../../proto/shared/text/json/exact-json.ts';
 import { reviveBigint } from '../../../proto/shared/text/json/json-format.ts';
 import { knownOptions } from '../unknown-option-checks.ts';
 import { isRawPayload, payloadBytes } from './payload-bytes.ts';
@@ -85,8 +86,9 @@ export class PublishedMessage<Payload = unknown> {
   }
 
   /**
-   * Parses the payload as JSON. Integers too large for a number are rounded, or returned as
-   * `bigint` with that option. If the handle has a schema, returns the schema's output instead.
+   * Parses the payload as JSON. An integer is a `bigint` if a number would change its digits. With
+   * `bigint: true`, every integer beyond `Number.MAX_SAFE_INTEGER` is one, and `bigint: false`
+   * rounds instead. If the handle has a schema, returns the schema's output.
    * @throws SyntaxError when it is not JSON.
    */
   json<T extends Payload = Payload>(options?: { readonly bigint?: boolean }): T {
@@ -94,6 +96,9 @@ export class PublishedMessage<Payload = unknown> {
       options && knownOptions(options, { call: 'json(…)', takes: { bigint: true } }).bigint;
     if (this.#checked !== undefined) {
       return this.#checked.value as T;
+    }
+    if (bigint === false) {
+      return JSON.parse(this.text()) as T;
     }
     if (bigint) {
       const text = this.text();
@@ -104,7 +109,7 @@ export class PublishedMessage<Payload = unknown> {
     if (payload !== undefined && !isRawPayload(payload)) {
       return payload as T;
     }
-    this.#parsed ??= JSON.parse(this.text());
+    this.#parsed ??= parseExactJson(payloadBytes(this.#json));
     return this.#parsed as T;
   }
 

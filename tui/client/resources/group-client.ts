@@ -1,4 +1,4 @@
-import type { FinishedPage, FinishedQuery } from '../../../proto/http/finished-messages.ts';
+import type { FinishedQuery } from '../../../proto/http/finished-messages.ts';
 import type {
   BrowsedMessage,
   BrowsePage,
@@ -43,6 +43,7 @@ import {
 import { type BatchHandler, type Handler, Worker, type WorkerOptions } from '../worker/worker.ts';
 import { startWorker, type WorkerHandle } from '../worker/worker-handle.ts';
 import type { Groups, WhyOptions } from './groups.ts';
+import { decodeFinishedPage, type FinishedJobs } from './job-result-encoding.ts';
 import type {
   CountOptions,
   DeleteMatchesOptions,
@@ -365,8 +366,11 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
   /**
    * Returns one page of the acked, expired and dropped messages with their results, newest first.
    */
-  finished(query?: FinishedQuery, options?: CallOptions): Promise<FinishedPage> {
-    return this.#groups.messages.finished(this.name, query, options);
+  async finished<Result = unknown>(
+    query?: FinishedQuery,
+    options?: CallOptions,
+  ): Promise<FinishedJobs<Result>> {
+    return decodeFinishedPage(await this.#groups.messages.finished(this.name, query, options));
   }
 
   /**

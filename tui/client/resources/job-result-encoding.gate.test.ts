@@ -101,7 +101,7 @@ test('without `results`, a return value is not stored, however large or strange 
 
 test('with `results`, a value that cannot be stored makes a dead letter, and the work is not repeated', () =>
   withJobs(async ({ jobs }) => {
-    const values = ['x'.repeat(1e5), 1n];
+    const values = ['x'.repeat(1e5), { total: Number.NaN }];
     const reported: string[] = [];
     const onError = (error: unknown) => reported.push((error as ChasquiError).code);
     void jobs.work((message) => values[message.json<number>()], { results: true, onError });

@@ -1,3 +1,4 @@
+import type { FinishedMessage, FinishedPage } from '../../../proto/http/finished-messages.ts';
 import type { AckWithResult } from '../../../proto/http/messages.ts';
 import type { MessageEnd } from '../../../proto/http/wait-for-result-schemas.ts';
 import { limits } from '../../../proto/limits.ts';
@@ -8,6 +9,7 @@ import {
   encodeUtf8,
   isAnyArrayBuffer,
 } from '../../../proto/shared/bytes.ts';
+import { parseExactJson } from '../../../proto/shared/text/json/exact-json.ts';
 import { isJsonContent, isNestedDeeper } from '../../../proto/shared/text/json/json-scan.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { encodeJson, invalidFieldError } from '../send/encode-json.ts';
@@ -37,6 +39,21 @@ export interface EndedMessage<Result = unknown>
    * had none.
    */
   readonly result?: Result;
+}
+
+/** An acked, expired or dropped message in the history. */
+export interface FinishedJob<Result = unknown> extends FinishedMessage {
+  /**
+   * The consumer's result: a JSON value, a string for `text/…`, or else bytes. Absent if the ack
+   * had none.
+   */
+  readonly result?: Result;
+}
+
+/** One page of finished messages. */
+export interface FinishedJobs<Result = unknown> extends FinishedPage {
+  /** The messages, newest first. */
+  messages: FinishedJob<Result>[];
 }
 
 export type EncodedResult = Required<Pick<AckWithResult, 'resultBase64' | 'contentType'>>;
@@ -90,12 +107,27 @@ export function decodeEndedMessage<Result>({
   if (resultBase64 === undefined) {
     return end as EndedMessage<Result>;
   }
-  const { contentType = '' } = end;
-  const bytes = decodeBase64(resultBase64);
+  return { ...end, result: decodeResult(resultBase64, end.contentType) as Result };
+}
+
+/** Gives each message of a page its decoded `result`. */
+export function decodeFinishedPage<Result>(page: FinishedPage): FinishedJobs<Result> {
+  const decode = (message: FinishedMessage): FinishedJob<Result> =>
+    message.resultBase64 === undefined
+      ? message
+      : {
+          ...message,
+          result: decodeResult(message.resultBase64, message.resultContentType) as Result,
+        };
+  return { ...page, messages: page.messages.map(decode) };
+}
+
+function decodeResult(base64: string, contentType = ''): unknown {
+  const bytes = decodeBase64(base64);
   if (isJsonContent(contentType)) {
-    return { ...end, result: JSON.parse(decodeUtf8(bytes)) };
+    return parseExactJson(bytes);
   }
-  return { ...end, result: (/^text\//i.test(contentType) ? decodeUtf8(bytes) : bytes) as Result };
+  return /^text\//i.test(contentType) ? decodeUtf8(bytes) : bytes;
 }
 
 /**

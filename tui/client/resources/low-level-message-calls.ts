@@ -73,14 +73,9 @@ export class Messages extends GroupMessages {
     const { idempotencyKey, ...rest } = knownOptions(options, sendUsage);
     const repeatable = idempotencyKey !== undefined;
     const body = encodeJson({ messages });
-    // Payloads are checked singly too: inside an object, NaN silently becomes null and a function
-    // is left out.
+    // Payloads are checked singly too: inside an object, a function is left out.
     for (const [index, { payload }] of messages.entries()) {
-      if (
-        typeof payload === 'number' ||
-        typeof payload === 'function' ||
-        isErrorOrRegExp(payload)
-      ) {
+      if (typeof payload === 'function' || isErrorOrRegExp(payload)) {
         encodeJson(payload, `/messages/${index}/payload`);
       }
     }

@@ -6,6 +6,7 @@ import type {
   Schedule,
   SchedulePage,
 } from '../../../proto/http/schedules.ts';
+import { parseExactText } from '../../../proto/shared/text/json/exact-json.ts';
 import { missingNameError } from '../chasqui-error.ts';
 import { canonicalMessage } from '../definitions/normalize-schedule-message.ts';
 import { encodeJson } from '../send/encode-json.ts';
@@ -61,7 +62,7 @@ export class Schedules extends RestCalls {
     }
     const find = () => this.get(name, options);
     const update = (patch: object) => this.update(name, patch, options);
-    const { paused: _, timezone, message, ...fields } = JSON.parse(call.body);
+    const { paused: _, timezone, message, ...fields } = parseExactText(call.body) as CreateSchedule;
     const wanted = {
       ...fields,
       timezone: timezone || undefined,

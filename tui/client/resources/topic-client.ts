@@ -14,6 +14,7 @@ import {
 } from '../../../proto/shared/text/topics/topic-relative-filter.ts';
 import { missingNameError } from '../chasqui-error.ts';
 import type { FeedMessage, FeedOptions, OpenFeed } from '../receive/follow-feed.ts';
+import { withoutBigints } from '../receive/payload-bytes.ts';
 import type { PayloadValidator } from '../receive/payload-schema.ts';
 import { PublishedMessage } from '../receive/published-message.ts';
 import { type SendOne, sendAll } from '../send/add-to-send-buffer.ts';
@@ -249,6 +250,6 @@ export class TopicMessage<Payload = unknown> extends PublishedMessage<Payload> {
 
   /** The message in the REST API's format. */
   toJSON(): TopicMessageJson {
-    return this.#json;
+    return withoutBigints(this.#json);
   }
 }

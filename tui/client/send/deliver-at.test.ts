@@ -1,6 +1,5 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { warningsOf } from '../test/warnings-of.ts';
 import { encodeMessage } from './outgoing-message.ts';
 
 const encoded = (deliverAt: unknown) =>
@@ -11,6 +10,8 @@ test('deliverAt refuses a text whose meaning would be a guess', () => {
   for (const value of [
     '01/03/2027',
     'tomorrow 9',
+    '2030-01-31T12:00:00',
+    '2030-01-31',
     '2027-02-30T09:00:00Z',
     'Invalid Date',
     new Date(Number.NaN),
@@ -20,19 +21,11 @@ test('deliverAt refuses a text whose meaning would be a guess', () => {
   }
 });
 
-test('deliverAt takes a Date and its own texts, and warns once about an ISO text without a zone', async () => {
+test('deliverAt takes a Date and its own texts', () => {
   const date = new Date('2030-01-31T12:00:00Z');
-  const exact = await warningsOf(() => {
-    for (const value of [date, date.toISOString(), date.toUTCString(), String(date)]) {
-      assert.is(encoded(value), date.toISOString());
-    }
-  });
-  const loose = await warningsOf(() => {
-    for (const text of ['2030-01-31T12:00:00', '2030-01-31']) {
-      assert.is(encoded(text), new Date(text).toISOString());
-    }
-  });
-  assert.equal([exact.length, loose.length], [0, 1]);
+  for (const value of [date, date.toISOString(), date.toUTCString(), String(date)]) {
+    assert.is(encoded(value), date.toISOString());
+  }
 });
 
 test.run();

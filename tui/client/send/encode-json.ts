@@ -1,3 +1,8 @@
+import {
+  bigintAsRawJson,
+  isOrdinary,
+  isSmallAndOrdinary,
+} from '../../../proto/shared/text/json/exact-json.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 
 /** Types whose content `JSON.stringify` loses: it writes `{}` for them. */
@@ -18,34 +23,29 @@ export const isErrorOrRegExp = (value: unknown): boolean =>
   isError(value) || typeOf(value) === 'RegExp';
 
 /**
- * Encodes a value as JSON. `path` points to its location in the request, for error messages.
+ * Encodes a value as JSON. A bigint becomes an integer. `path` points to the value's location in
+ * the request, for error messages.
  * @throws ChasquiError `invalid_request` with the path of a value that JSON cannot hold or that
  * would arrive empty.
  */
 export function encodeJson(value: unknown, path = ''): string {
-  if (typeof value === 'number' && !Number.isFinite(value)) {
-    throw invalidFieldError(path, `is ${value}, which JSON cannot represent`);
-  }
   let json: string | undefined;
   try {
     json = JSON.stringify(value);
   } catch (error) {
-    if (!(error instanceof TypeError || error instanceof RangeError)) {
+    if (!isJsonFailure(error)) {
       throw error;
     }
-    throw invalidFieldError(
-      pathOfFailure(value, path),
-      `cannot be written as JSON: ${error.message.replace(/\.?(?:\n.*)?$/s, '')}`,
-      error,
-    );
+    return encodeEachValue(value, path);
   }
+
   if (json === undefined) {
     throw invalidFieldError(path, 'is not a JSON value nor bytes');
   }
   if (json === '{}' && isErrorOrRegExp(value)) {
     throw arrivesEmpty(path, value);
   }
-  return typeof value !== 'string' && json.includes('{}') ? encodeHiddenContent(value, path) : json;
+  return mayHaveLostContent(value, json) ? encodeEachValue(value, path) : json;
 }
 
 /** Returns the error for one wrong field of a request; `path` is a JSON pointer. */
@@ -54,48 +54,58 @@ export function invalidFieldError(path: string, message: string, cause?: unknown
   return new ChasquiError('invalid_request', { detail, issues: [{ path, message }], cause });
 }
 
-/**
- * Encodes JSON with objects that would silently become `{}`: an Error keeps name and message, a Map
- * or Set throws.
- */
-function encodeHiddenContent(value: unknown, path: string): string {
-  return visitAll(value, path, (each, at) => {
-    if (hidesContent.test(Object.prototype.toString.call(each))) {
-      throw arrivesEmpty(at, each);
-    }
-    return isError(each) && Object.keys(each).length === 0
-      ? { name: each.name, message: each.message }
-      : each;
-  });
+const isJsonFailure = (error: unknown): error is Error =>
+  error instanceof TypeError || error instanceof RangeError;
+
+/** Whether `json` may have `null` or `{}` in place of a value. */
+function mayHaveLostContent(value: unknown, json: string): boolean {
+  if (isSmallAndOrdinary(value, json.length)) {
+    return false;
+  }
+  // A search stops at each occurrence of its first letter, and `u` is rarer than `n`.
+  return (json.includes('ull') || json.includes('{}')) && !isOrdinary(value);
 }
 
-/** Finds the path of the value that made `JSON.stringify` throw: the last one that it visited. */
-function pathOfFailure(value: unknown, path: string): string {
-  let last = path;
-  try {
-    visitAll(value, path, (each, at) => {
-      last = at;
-      return each;
-    });
-  } catch {}
-  return last;
-}
-
-/** Encodes a value with `visit` as the replacer of `JSON.stringify`, and passes it each path. */
-function visitAll(
-  value: unknown,
-  path: string,
-  visit: (each: unknown, path: string) => unknown,
-): string {
+/** Encodes a value slowly, and checks each value inside it. */
+function encodeEachValue(value: unknown, path: string): string {
   const paths = new Map<unknown, string>();
-  return JSON.stringify(value, function (this: unknown, name: string, each: unknown) {
+  let at = path;
+  function replace(this: Record<string, unknown>, name: string, each: unknown): unknown {
     const around = paths.get(this);
-    const at = around === undefined ? path : `${around}/${name}`;
-    if (typeof each === 'object') {
-      paths.set(each, at);
+    at = around === undefined ? path : `${around}/${name}`;
+    if (each === null && typeOf(this[name]) === 'Date') {
+      throw invalidFieldError(at, 'is an invalid Date');
     }
-    return visit(each, at);
-  });
+
+    const written = writtenFormOf(each, at);
+    if (typeof written === 'object') {
+      paths.set(written, at);
+    }
+    return written;
+  }
+
+  try {
+    return JSON.stringify(value, replace);
+  } catch (error) {
+    if (!isJsonFailure(error)) {
+      throw error;
+    }
+    const reason = error.message.replace(/\.?(?:\n.*)?$/s, '');
+    throw invalidFieldError(at, `cannot be written as JSON: ${reason}`, error);
+  }
+}
+
+/** The value to write in place of `value`. An Error keeps its name and message. */
+function writtenFormOf(value: unknown, path: string): unknown {
+  if (typeOf(value) === 'Number' && !Number.isFinite(Number(value))) {
+    throw invalidFieldError(path, `is ${value}, which JSON cannot represent`);
+  }
+  if (hidesContent.test(Object.prototype.toString.call(value))) {
+    throw arrivesEmpty(path, value);
+  }
+  return isError(value) && Object.keys(value).length === 0
+    ? { name: value.name, message: value.message }
+    : bigintAsRawJson(value);
 }
 
 function arrivesEmpty(path: string, value: unknown): ChasquiError {

@@ -26,6 +26,7 @@ export interface OutgoingMessage<Payload = unknown> extends MessageOptions {
   /**
    * A JSON value, bytes (ArrayBuffer, typed array or Blob), or text with a `contentType` that is
    * not JSON. To send JSON text unchanged, pass its bytes with the content type `application/json`.
+   * A bigint is sent as an integer. NaN, Infinity and invalid dates are refused.
    * A Blob is read first, so later messages may overtake it.
    */
   readonly payload: Payload;
@@ -281,7 +282,7 @@ function encodeInstant(value: unknown): string {
   if (Number.isNaN(ms)) {
     throw invalidFieldError(
       '/deliverAt',
-      'is no valid time: pass a Date, or write 2030-01-31T12:00:00Z',
+      'is no valid time: pass a Date, or write it with a zone, as in 2030-01-31T12:00:00Z',
     );
   }
   return JSON.stringify(new Date(ms).toISOString());
@@ -299,19 +300,7 @@ function instantMsOf(value: unknown): number {
   // The texts that a Date writes itself are not ISO 8601, but have only one meaning.
   const date = new Date(value);
   const isTextOfDate = value === date.toUTCString() || value === date.toString();
-  return isTextOfDate ? date.getTime() : parseTime(value, warnOfNoZone);
-}
-
-let hasWarned = false;
-function warnOfNoZone(isDay: boolean): true {
-  const reading = isDay ? 'midnight in UTC' : 'local time';
-  if (!hasWarned) {
-    console.warn(
-      `chasqui: deliverAt has no zone, so it means ${reading}. Write 2030-01-31T12:00:00Z.`,
-    );
-  }
-  hasWarned = true;
-  return true;
+  return isTextOfDate ? date.getTime() : parseTime(value);
 }
 
 function unknownField(_value: unknown, name: string): never {

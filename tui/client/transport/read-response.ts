@@ -1,4 +1,5 @@
 import { decodeUtf8 } from '../../../proto/shared/bytes.ts';
+import { parseExactJson } from '../../../proto/shared/text/json/exact-json.ts';
 import { errorOfProblem, isProblem } from '../chasqui-error.ts';
 import type { HttpResponse } from './http-exchange.ts';
 import { proxyFailure, unknownPathFailure } from './proxy-response.ts';
@@ -80,7 +81,7 @@ export function parseBody(response: HttpResponse): unknown {
     return undefined;
   }
   const first = text[0];
-  return first === '{' || first === '[' ? JSON.parse(text) : text;
+  return first === '{' || first === '[' ? parseExactJson(response.body, text) : text;
 }
 
 /**

@@ -1,3 +1,4 @@
+import { stringifyExactJson } from '../../../proto/shared/text/json/exact-json.ts';
 import type { CancelPrefixResult, CancelResult, Job } from '../../client/client.ts';
 import { ageText, commaCountText, countText, thousandsText } from '../../text/number-text.ts';
 import { stateWord } from '../../text/postponement-text.ts';
@@ -23,7 +24,7 @@ function jobText(job: Job): string {
     attempts && `${countText(attempts, 'attempt')} failed.`,
     progress !== undefined && `Progress: ${JSON.stringify(progress)}`,
     (error || reason) && `Reason: ${error || reason}`,
-    result !== undefined && `Result: ${JSON.stringify(result)}`,
+    result !== undefined && `Result: ${stringifyExactJson(result)}`,
   ];
   return [`Job ${id} is ${stateWord(job)}.`, ...facts.filter(Boolean)].join(' ');
 }

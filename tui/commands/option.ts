@@ -55,7 +55,7 @@ export interface Option<V> extends FormHints {
   readonly names?: ResourceNameKind;
   /** Whether the option may be given more than once. The command then gets a list of values. */
   readonly repeatable?: boolean;
-  /** Makes one value of an option that is given twice. Default: the last one, with a warning. */
+  /** Makes one value of an option that is given twice. Without it, two values are refused. */
   readonly join?: (earlier: string, later: string) => string;
   /** The value if the option is not given. */
   readonly absent: V;

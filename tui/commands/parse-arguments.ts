@@ -95,13 +95,13 @@ export function parseArguments(
     }
     throw usageError(withoutOptionValues(sentenceOf(error, argv, namesOf(catalogue), flags)));
   }
-  return { ...parsed!, warnings: repetitionWarnings(parsed!.command, given) };
+  return { ...parsed!, warnings: checkRepeatedOptions(parsed!.command, given) };
 }
 
 /** One use of an option on the command line. */
 interface GivenOption {
   readonly key: string;
-  readonly isBeforeCommand: boolean;
+  readonly typed: string | undefined;
 }
 
 /** Returns a list that gets each use of an option while `program` parses. */
@@ -109,25 +109,33 @@ function recordOptions(program: CommanderCommand): readonly GivenOption[] {
   const given: GivenOption[] = [];
   forEachLevel(program, (level) => {
     for (const option of level.options) {
-      level.on(`option:${option.name()}`, () => {
-        given.push({ key: option.attributeName(), isBeforeCommand: level === program });
+      level.on(`option:${option.name()}`, (typed?: string) => {
+        given.push({ key: option.attributeName(), typed });
       });
     }
   });
   return given;
 }
 
-/** Warnings about repeated options that lose a value. They quote none, because it may be secret. */
-function repetitionWarnings(command: AnyCommand, given: readonly GivenOption[]): string[] {
+/**
+ * Refuses several values for an option that takes one. A node's settings override each other, as
+ * in `npm run cluster -- --nodes 5`, so they get a warning instead. No value is quoted, because it
+ * may be secret.
+ * @throws CommandError `usage`
+ */
+function checkRepeatedOptions(command: AnyCommand, given: readonly GivenOption[]): string[] {
   return Object.entries(optionsOf(command)).flatMap(([key, option]) => {
     const uses = given.filter((use) => use.key === key);
-    const keepsOneValue = option.placeholder !== undefined && !option.repeatable && !option.join;
-    if (uses.length < 2 || !keepsOneValue) {
+    const values = new Set(uses.map(({ typed }) => typed));
+    if (values.size < 2 || option.repeatable || option.join) {
       return [];
     }
 
-    const position = uses[0]!.isBeforeCommand ? ` before "${command.name}"` : '';
-    return `--${optionName(key)} is given ${uses.length} times. Only the last value${position} is used.`;
+    const problem = `--${optionName(key)} takes one value, but is given ${uses.length} times.`;
+    if (!('config' in command.options)) {
+      throw usageError(`${problem} Give it once.`);
+    }
+    return `${problem} The last one is used.`;
   });
 }
 

@@ -2,33 +2,33 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { withCommands } from './test/with-commands.ts';
 
-test('a repeated option warns without its values, and changes no output and no exit code', () =>
-  withCommands(async ({ run, directory }) => {
-    const cases = [
-      ['queue ls --json', '--prefix', 'a'],
-      ['queue ls', '--token', 'wrong'],
-      [`serve --print-config --data ${directory}`, '--node', 'n1'],
-    ];
-    for (const [command, option, value] of cases) {
-      const once = await run(`${command} ${option} ${value}`);
-      const twice = await run(`${command} ${option}=secret ${option} ${value}`);
-
-      const [warning] = twice.err.split('\n');
-      assert.is(warning, `${option} is given 2 times. Only the last value is used.`);
-      assert.is(twice.out, once.out);
-      assert.is(twice.exitCode, once.exitCode);
-    }
-  }));
-
-test('the warning says that a value before the command wins', () =>
+test('two values for an option that takes one are refused, and are not quoted', () =>
   withCommands(async ({ run }) => {
-    const { out, err } = await run('--context bob whoami --context ana');
+    await run('queue create q --dedup-until end');
+    await run('queue send q 1 --dedup-id secret-1');
 
-    assert.match(out, 'bob');
-    assert.is(err, '--context is given 2 times. Only the last value before "whoami" is used.\n');
+    for (const [command, option] of [
+      ['queue cancel q --prefix other --prefix secret --yes', '--prefix'],
+      ['token create t --consume --for secret --for q', '--for'],
+      ['--context bob queue purge q --yes --context ana', '--context'],
+    ]) {
+      const { err, exitCode } = await run(`${command} --quiet`);
+      const sentence = `${option} takes one value, but is given 2 times. Give it once.`;
+      assert.equal([exitCode, err], [2, `chasqui: ${sentence} (usage)\n`]);
+    }
+    assert.is((await run('queue info q')).rows[0].counts.ready, 1);
   }));
 
-test('lists, searches and flags may repeat without a warning, and --quiet hides it', () =>
+test('a later setting of a node overrides an earlier one, with a warning', () =>
+  withCommands(async ({ run, directory }) => {
+    const serve = `serve --print-config --data ${directory}`;
+    const twice = await run(`${serve} --node n2 --node n1`);
+
+    assert.match(twice.err, '--node takes one value, but is given 2 times. The last one is used.');
+    assert.is(twice.out, (await run(`${serve} --node n1`)).out);
+  }));
+
+test('lists, searches, flags and equal values may repeat', () =>
   withCommands(async ({ run }) => {
     await run('queue create q');
 
@@ -36,7 +36,7 @@ test('lists, searches and flags may repeat without a warning, and --quiet hides 
       'queue send q ab --header a=1 --header b=2',
       'queue browse q --search a --search b',
       'queue ls --json --json',
-      'queue ls --prefix a --prefix b --quiet',
+      'queue ls --prefix a --prefix a',
     ]) {
       const { err, exitCode } = await run(command);
       assert.is(exitCode, 0, err);

@@ -1,4 +1,5 @@
 import { identityText } from '../../proto/http/broker-identity-header.ts';
+import { emptyVariableProblem } from '../../proto/shared/text/empty-variables.ts';
 import type { Chasqui } from './chasqui.ts';
 import { ChasquiError } from './chasqui-error.ts';
 import { undiciPools } from './connections/undici-pool.ts';
@@ -100,6 +101,10 @@ async function originOf(options: ConnectOptions): Promise<Origin> {
     throw new ChasquiError('invalid_request', {
       detail: 'A token needs `nodes`: the addresses it is for.',
     });
+  }
+  const detail = emptyVariableProblem(process.env);
+  if (detail !== undefined) {
+    throw new ChasquiError('invalid_request', { detail });
   }
   const givenCa = options.ca ?? (CHASQUI_CA ? readCaCertificates(CHASQUI_CA) : undefined);
   if (CHASQUI_URL) {

@@ -1,8 +1,9 @@
+import { emptyVariableProblem } from '../../proto/shared/text/empty-variables.ts';
 import type { Chasqui } from '../client/client.ts';
 import { safeText } from '../text/safe-text.ts';
 import { addConnectionFlags, type CommandTarget } from '../text/suggested-commands.ts';
 import { type CommandContext, isHumanReadable, rowsOf } from './command.ts';
-import { CommandError, exitCodeOf } from './command-error.ts';
+import { CommandError, exitCodeOf, usageError } from './command-error.ts';
 import { connectionTargetOf } from './connection/connection-target.ts';
 import { openClient } from './connection/open-client.ts';
 import { suggestOtherContext } from './connection/suggest-context.ts';
@@ -51,6 +52,7 @@ export async function runCommand(run: ParsedCommand, shell: Shell): Promise<numb
     confirm: async () => (await import('./confirm.ts')).confirm(run.command, { ...run, context }),
   };
   const work = async (): Promise<Tally> => {
+    refuseEmptyVariables(run, shell);
     try {
       return await printRows(run, context);
     } catch (error) {
@@ -79,6 +81,15 @@ export async function runCommand(run: ParsedCommand, shell: Shell): Promise<numb
     );
   } finally {
     interrupts.dispose();
+  }
+}
+
+/** Checks the variables of a command whose options name no broker. @throws CommandError `usage` */
+function refuseEmptyVariables({ command, common }: ParsedCommand, { env }: Shell): void {
+  const readsVariables = command.client && (common.url ?? common.context) === undefined;
+  const problem = readsVariables && emptyVariableProblem(env);
+  if (problem) {
+    throw usageError(problem);
   }
 }
 

@@ -1,6 +1,7 @@
 import { globSync, readFileSync } from 'node:fs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { connect } from '../../client/client.ts';
 import { addConnectionFlags, formatCommand } from '../../text/suggested-commands.ts';
 import { loadCommands } from '../registry.ts';
 import { password, withCommands } from '../test/with-commands.ts';
@@ -65,5 +66,23 @@ test('the screen and the commands build no command line past formatCommand', () 
   });
   assert.equal(bypasses, []);
 });
+
+test('an empty variable is refused, so that no command or program falls back to the saved login', () =>
+  withCommands(async ({ run }) => {
+    await run('queue create q');
+    await run('queue send q 1');
+
+    for (const name of ['CHASQUI_URL', 'CHASQUI_CONTEXT', 'CHASQUI_TOKEN']) {
+      process.env[name] = '';
+      for (const command of ['queue purge q --yes', 'login ana --password-stdin']) {
+        const { exitCode, err } = await run(command, { stdin: password });
+        assert.is(exitCode, 2);
+        assert.match(err, `${name} is empty. Give it a value, or remove it with: unset ${name}`);
+      }
+      assert.match(String(await connect().catch((error) => error)), `${name} is empty.`);
+      assert.is((await run('queue info q --context ana')).rows[0].counts.ready, 1);
+      delete process.env[name];
+    }
+  }));
 
 test.run();

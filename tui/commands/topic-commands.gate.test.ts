@@ -418,7 +418,7 @@ test('a retained message is published, listed and cleared, also under an MQTT na
   withCommands(async ({ run }) => {
     succeeded(await run('topic create home'));
     succeeded(await run('sub create devices /devices/#'));
-    for (const address of ['home/Living room', '/devices/1']) {
+    for (const address of ['home/Living room', '@mqtt//devices/1']) {
       succeeded(await run(['topic', 'publish', address, '--retain', '21']));
     }
     const latest = async (filter: string) =>
@@ -436,22 +436,17 @@ test('a retained message is published, listed and cleared, also under an MQTT na
     assert.equal(await latest('home'), []);
   }));
 
-test('a command says once on stderr that its messages went to @mqtt', () =>
+test('a slash before a private topic publishes nothing to the public topic @mqtt', () =>
   withCommands(async ({ run }) => {
-    const warningCountOf = ({ err }: CommandResult) =>
-      err.split('went to the shared topic @mqtt').length - 1;
-    await run('topic create news');
+    await run('topic create news --private yes');
 
-    const lines = await run('topic publish /news/co --lines -', { stdin: '1\n2\n' });
-    assert.equal([warningCountOf(lines), lines.rows.length], [1, 2]);
-    assert.is(warningCountOf(await run('topic publish /news/co 1', { terminal })), 1);
-    assert.is(warningCountOf(await run('topic clear /news/co --yes')), 1);
-    assert.is(warningCountOf(succeeded(await run('topic publish news/co 1'))), 0);
-
-    for (const address of ['nwes/co', 'ñews/co', '/news/#', '@mqtt/news/co']) {
-      const refused = await run(`topic publish ${address} 1`);
-      assert.equal([refused.exitCode > 0, warningCountOf(refused)], [true, 0], address);
+    for (const command of ['topic publish /news/co 1', 'topic clear /news/co --yes']) {
+      assert.match((await run(command)).err, 'as in @mqtt//devices/1. (invalid_address)');
     }
+    assert.match((await run('topic info @mqtt')).err, 'topic_not_found');
+
+    succeeded(await run('topic publish @mqtt//news/co 1 --retain'));
+    assert.is((await run('topic latest /news/co')).rows[0].payload, 1);
   }));
 
 test('info names the leaders and replicas for a person, and adds nothing to JSON', () =>

@@ -41,8 +41,8 @@ test('an admin closes the broker, sees what stays public, and grants a prefix', 
     assert.match(revoked.out, 'bob still owns, and may use and share: queue team.a. An admin');
     assert.match((await run('topic create team.b --context bob')).err, 'This broker is closed.');
     assert.is((await run('topic create @mqtt')).rows[0].options.private, true);
-    assert.is((await run('topic publish /a/b 1')).exitCode, 0);
-    assert.match((await run('topic publish /a/b 1 --context bob')).err, 'forbidden');
+    assert.is((await run('topic publish @mqtt//a/b 1')).exitCode, 0);
+    assert.match((await run('topic publish @mqtt//a/b 1 --context bob')).err, 'forbidden');
     assert.match(
       (await run('user rm bob --yes')).err,
       'bob owns the queue team.a, the queue other.',

@@ -6,7 +6,6 @@ import {
   firstLevel,
   reservedTopic,
 } from '../../../proto/shared/text/topics/mqtt-names.ts';
-import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { flagsOf } from '../flags-from-option-tables.ts';
 import { type Argument, flag, optional, text } from '../option.ts';
@@ -47,24 +46,15 @@ export const topicName = new RegExp(limits.topicPattern);
 export const normalizeAddress = (typed: string): string =>
   typed.startsWith('/') ? addressOfName(typed) : typed;
 
-/** Tells the user that a message went to the built-in topic, if their address does not name it. */
-export function warnReservedTopic({ note }: CommandContext, typed: string): void {
-  if (normalizeAddress(typed) !== typed) {
-    note(
-      `The message went to the shared topic ${reservedTopic}, because its address begins with a slash. For another topic, write TOPIC/PATH.`,
-    );
-  }
-}
-
 /**
  * Splits a publish address: `orders/eu/created` is the topic `orders` and the path `eu/created`.
+ * A leading slash is refused, because a typo would put a private message into a public topic.
  * @throws CommandError `invalid_address`
  */
-export function parseAddress(typed: string): { readonly topic: string; readonly path?: string } {
-  const address = normalizeAddress(typed);
+export function parseAddress(address: string): { readonly topic: string; readonly path?: string } {
   const topic = firstLevel(address);
   if (!topicName.test(topic) || address === `${topic}/`) {
-    const detail = `${JSON.stringify(typed)} is not a valid address. An MQTT name that does not begin with a topic goes after ${reservedTopic}/.`;
+    const detail = `${JSON.stringify(address)} is not a valid address. An MQTT name that does not begin with a topic goes after ${reservedTopic}/, as in ${reservedTopic}//devices/1.`;
     throw new CommandError(
       'invalid_address',
       `${errorCatalogue.invalid_address.sentence} ${detail}`,

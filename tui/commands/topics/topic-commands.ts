@@ -27,7 +27,6 @@ import {
   payloadArgument,
   sendOptions,
   topicName,
-  warnReservedTopic,
 } from '../messages/send-options.ts';
 import { receiptText, receiptView, sendPayloads } from '../messages/send-payloads.ts';
 import { type Argument, flag, integer, type Option, one, text as textOption } from '../option.ts';
@@ -143,7 +142,7 @@ export const publish = defineCommand({
   name: 'topic publish',
   summary: 'Publish a message to a topic, or many',
   details:
-    'The address is the topic name and an optional path, separated by slashes. Filters are matched against it. An address that begins with a slash belongs to the shared topic @mqtt. The payload is sent unchanged: as JSON if it is valid JSON, otherwise as text or bytes. 42 is valid JSON, and so is the hash 6063e25, which reads as a number. So use --raw for ids and hashes. Retries after a lost response are idempotent.',
+    'The address is the topic name and an optional path, separated by slashes. Filters are matched against it. The payload is sent unchanged: as JSON if it is valid JSON, otherwise as text or bytes. Broken JSON is refused. 42 is valid JSON, and so is the hash 6063e25, which reads as a number. So use --raw for ids and hashes. Retries after a lost response are idempotent.',
   arguments: {
     address: one('Topic and path, like orders/eu/created', 'topic'),
     payload: payloadArgument,
@@ -162,21 +161,14 @@ export const publish = defineCommand({
   needs: ({ address }) => ({
     action: 'send',
     kind: 'topic',
-    name: address && normalizeAddress(address).split('/')[0],
+    name: address?.split('/')[0],
   }),
   view: () => receiptView('Published'),
   sentence: ([receipt], { args, options }) =>
-    receiptText('Published', receipt!, normalizeAddress(args.address), options.delay),
+    receiptText('Published', receipt!, args.address, options.delay),
   async *run({ args: { address, payload }, options, context }) {
     const target = { ...parseAddress(address), ...(options.retain && { retain: true as const }) };
-    let isFirst = true;
-    for await (const result of sendPayloads(context, target, payload, options)) {
-      if (isFirst && !('error' in result)) {
-        isFirst = false;
-        warnReservedTopic(context, address);
-      }
-      yield result;
-    }
+    yield* sendPayloads(context, target, payload, options);
   },
 });
 
@@ -191,7 +183,7 @@ export const clear = defineCommand({
   needs: ({ address }) => ({
     action: 'send',
     kind: 'topic',
-    name: address && normalizeAddress(address).split('/')[0],
+    name: address?.split('/')[0],
   }),
   question: ({ args: { address } }) =>
     `Clear the retained message of ${address}? Subscribers get an empty message.`,
@@ -204,7 +196,6 @@ export const clear = defineCommand({
     const receipt = await client
       .topic(topic)
       .publish(path, { payload: new Uint8Array(), retain: true });
-    warnReservedTopic(context, address);
     return { address, ...receipt };
   },
 });

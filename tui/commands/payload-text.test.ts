@@ -32,7 +32,7 @@ test('typed and file payloads arrive unchanged: hashes, versions, long numbers, 
     }
   }));
 
-test('a JSON file is read as Windows saves it; one that is broken is sent as text, with a note', () =>
+test('a JSON file is read as Windows saves it', () =>
   withCommands(async ({ run, directory }) => {
     await run('queue create q');
     const file = join(directory, 'payload');
@@ -45,11 +45,34 @@ test('a JSON file is read as Windows saves it; one that is broken is sent as tex
       await run(['queue', 'send', 'q', '--raw', '-f', file]);
       assert.is((await run('queue receive q --raw --ack')).out, content.toString('latin1'));
     }
-    await writeFile(file, '{"n":1}\n{"n":2}\n');
-    assert.match(
-      (await run(['queue', 'send', 'q', '-f', file])).err,
-      /not valid JSON, so it is sent as text\. --lines/,
-    );
+  }));
+
+test('broken JSON is refused, and its advice sends it as text', () =>
+  withCommands(async ({ run }) => {
+    await run('queue create q');
+    for (const [input, stdin, hint] of [
+      ['{n:1}', '', 'text/plain. (usage)'],
+      ['{"total":NaN}', '', 'text/plain. (usage)'],
+      ['-', '{"n":1}\n{"n":2}\n', '--lines sends each line'],
+      ['--lines -', '{\n  "n": 1\n}\n', 'on each line. Nothing was sent.'],
+    ] as const) {
+      const { exitCode, err } = await run(`queue send q ${input}`, { stdin });
+      assert.is(exitCode, 2);
+      assert.match(err, hint);
+    }
+    assert.is((await run('queue info q')).rows[0].counts.ready, 0);
+
+    await run('queue send q {n:1} --content-type text/plain');
+    assert.is((await run('queue receive q --raw')).out, '{n:1}');
+  }));
+
+test('an empty idempotency key is refused, so that no later run counts as a duplicate', () =>
+  withCommands(async ({ run }) => {
+    await run('queue create q');
+    for (const input of ['--lines', '--saved']) {
+      const { err } = await run(`queue send q ${input} - --idempotency-key=`, { stdin: '1\n' });
+      assert.match(err, '--idempotency-key is empty.');
+    }
   }));
 
 test('JSON lines have any JSON text on one line, and change nothing else in it', () =>

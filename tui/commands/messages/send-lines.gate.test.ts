@@ -1,3 +1,4 @@
+import { createReadStream, openSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'uvu';
@@ -114,6 +115,25 @@ test('leases are read as PowerShell saves them, in UTF-16', () =>
       stdin: Buffer.from(`\ufeff${out}`, 'utf16le'),
     });
     assert.equal([exitCode, rows.length], [0, 2]);
+  }));
+
+test('a file on stdin is checked first only while it fits into memory', () =>
+  withFile('1\noops\n', async ({ run, file, ready }) => {
+    const send = () =>
+      run('queue send q --lines - --content-type application/json', {
+        stdin: createReadStream('', { fd: openSync(file, 'r') }),
+      });
+    assert.match((await send()).err, /Line 2: .* Nothing was sent/);
+
+    await writeFile(
+      file,
+      `1\noops\n${' '
+        .repeat(2 ** 20)
+        .concat('\n')
+        .repeat(64)}`,
+    );
+    assert.match((await send()).err, /Line 2: .* 1 message before it was sent/);
+    assert.is(await ready(), 1);
   }));
 
 test.run();

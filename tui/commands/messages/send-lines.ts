@@ -1,4 +1,4 @@
-import { existsSync, ReadStream, statSync } from 'node:fs';
+import { existsSync, fstatSync, ReadStream, statSync } from 'node:fs';
 import { Readable } from 'node:stream';
 import { limits } from '../../../proto/limits.ts';
 import { isJsonContent } from '../../../proto/shared/text/json/json-scan.ts';
@@ -7,7 +7,12 @@ import { countText } from '../../text/number-text.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { gatherBatches } from '../parse/gather-batches.ts';
-import { looksLikeBrokenJson, outgoingPayload } from '../parse/outgoing-payload.ts';
+import {
+  brokenJsonError,
+  looksLikeBrokenJson,
+  type OutgoingPayload,
+  outgoingPayload,
+} from '../parse/outgoing-payload.ts';
 import {
   type PayloadLine,
   type PayloadSource,
@@ -123,37 +128,51 @@ function refuseFileName({ argument }: PayloadSource): void {
   throw usageError(`--lines reads a file with -f, or stdin with -. Write --lines -f ${argument}`);
 }
 
-function lineReader(
-  { note }: CommandContext,
-  { fields, raw, contentType }: LinesOptions,
-): ReadLine {
-  let hasWarned = false;
-  let hasWarnedOfEncoding = raw || contentType !== undefined;
-  return ({ number, bytes }) => {
+function lineReader(context: CommandContext, options: LinesOptions): ReadLine {
+  const checkFormat = formatChecker(context, options);
+  return (line) => {
     try {
-      if (bytes.length > limits.payloadBytesMax) {
+      if (line.bytes.length > limits.payloadBytesMax) {
         throw payloadTooLarge();
       }
-      const payload = outgoingPayload(bytes, { raw, contentType });
-      if (!hasWarned && looksLikeBrokenJson(bytes, payload, { raw, contentType })) {
-        hasWarned = true;
-        note(
-          `Line ${number} begins like JSON but is not valid JSON, so it is sent as text. --raw sends every line as text; --content-type application/json refuses lines that are not JSON.`,
-        );
-      }
-      if (!hasWarnedOfEncoding && payload.contentType === 'application/octet-stream') {
-        hasWarnedOfEncoding = true;
-        note(
-          `Line ${number} is not valid UTF-8, so it is sent as bytes. To send it as text or JSON, save the file as UTF-8.`,
-        );
-      }
-      return { ...fields, ...payload };
+      const payload = outgoingPayload(line.bytes, options);
+      checkFormat(line, payload);
+      return { ...options.fields, ...payload };
     } catch (error) {
       if (error instanceof CommandError) {
-        throw new CommandError(error.code, `Line ${number}: ${error.message}`);
+        throw new CommandError(error.code, `Line ${line.number}: ${error.message}`);
       }
       throw error;
     }
+  };
+}
+
+/**
+ * Builds the check of each line's format. Broken JSON on the first line is refused, because the
+ * whole input then has another format, such as indented JSON. A later line gets a note, so that it
+ * does not stop a stream of logs.
+ */
+function formatChecker({ note }: CommandContext, options: LinesOptions) {
+  let isFirst = true;
+  let hasWarned = false;
+  let hasWarnedOfEncoding = options.raw || options.contentType !== undefined;
+  return ({ number, bytes }: PayloadLine, payload: OutgoingPayload): void => {
+    if (!hasWarned && looksLikeBrokenJson(bytes, payload, options)) {
+      if (isFirst) {
+        throw brokenJsonError(' --lines needs one whole value on each line.');
+      }
+      hasWarned = true;
+      note(
+        `Line ${number} begins like JSON but is not valid JSON, so it is sent as text. --raw sends every line as text; --content-type application/json refuses lines that are not JSON.`,
+      );
+    }
+    if (!hasWarnedOfEncoding && payload.contentType === 'application/octet-stream') {
+      hasWarnedOfEncoding = true;
+      note(
+        `Line ${number} is not valid UTF-8, so it is sent as bytes. To send it as text or JSON, save the file as UTF-8.`,
+      );
+    }
+    isFirst = false;
   };
 }
 
@@ -189,9 +208,15 @@ function afterSending(sent: number, problem: CommandError, { fill }: LinesOption
   );
 }
 
+/** Stdin can be read only once, so the lines of a file after `<` are kept up to this size. */
+const keptBytesMax = 64 * 1024 * 1024;
+
+const isSmallFile = (stdin: PayloadSource['stdin']): boolean =>
+  stdin instanceof ReadStream && 'fd' in stdin && fstatSync(Number(stdin.fd)).size <= keptBytesMax;
+
 /**
- * Validates a whole file, then returns its lines. A pipe may never end, so its lines are returned
- * unchecked.
+ * Validates a whole file, then returns its lines. A pipe or a large file on stdin may not fit into
+ * memory, so its lines are returned unchecked.
  * @throws CommandError that says which line is wrong
  */
 async function checkedLines(
@@ -203,8 +228,7 @@ async function checkedLines(
     file !== undefined &&
     file !== '-' &&
     statSync(file, { throwIfNoEntry: false })?.isFile() === true;
-  // Stdin is a file after `<`, and can be read only once.
-  if (!isNamed && !((file ?? '-') === '-' && stdin instanceof ReadStream)) {
+  if (!isNamed && !((file ?? '-') === '-' && isSmallFile(stdin))) {
     return readPayloadLines(source);
   }
   const kept: PayloadLine[][] = [];

@@ -9,6 +9,7 @@ import { usageError } from '../command-error.ts';
 import { readFlags } from '../flags-from-option-tables.ts';
 import type { ValuesOf } from '../option.ts';
 import {
+  brokenJsonError,
   looksLikeBrokenJson,
   type OutgoingPayload,
   outgoingPayload,
@@ -55,6 +56,11 @@ export async function* sendPayloads(
   options: SendValues,
 ): AsyncGenerator<Receipt | Refused, void, undefined> {
   const { file, lines, saved, idempotencyKey = randomUUID() } = options;
+  // Each batch adds its number to the key, so the node would not see that the key is empty.
+  if (idempotencyKey.trim() === '') {
+    throw usageError('--idempotency-key is empty. Give it a value, or leave it out.');
+  }
+
   const fields = sharedFields(target, options);
   const fill = options.idempotencyKey !== undefined;
   if (saved !== undefined) {
@@ -112,17 +118,13 @@ export async function readGivenPayload(
 ): Promise<OutgoingPayload> {
   const { file, raw, contentType } = options;
   const bytes = await readPayload(sourceOf(context, argument, file));
-  if (argument !== undefined && argument !== '-') {
-    return outgoingPayload(bytes, options);
-  }
+  const isTyped = argument !== undefined && argument !== '-';
   const mayBeJson = !raw && (contentType === undefined || isJsonContent(contentType));
-  const decoded = mayBeJson ? asUtf8(bytes) : bytes;
+  const decoded = mayBeJson && !isTyped ? asUtf8(bytes) : bytes;
   const payload = outgoingPayload(decoded, options);
-  const hint = 'lines' in options ? ' --lines sends each line as a message.' : '';
   if (looksLikeBrokenJson(decoded, payload, options)) {
-    context.note(
-      `The payload begins like JSON but is not valid JSON, so it is sent as text.${hint}`,
-    );
+    const hasLines = 'lines' in options && !isTyped;
+    throw brokenJsonError(hasLines ? ' --lines sends each line as a message.' : '');
   }
   return decoded.equals(bytes) || isJsonContent(payload.contentType)
     ? payload

@@ -68,11 +68,19 @@ test('JSON that is nested deeper than a node takes is refused', () => {
 test('text that begins like a list or an object, or is a number that JSON does not have, was perhaps meant as JSON', () => {
   const doubtful = (text: string, options = guessed) =>
     looksLikeBrokenJson(bytes(text), outgoingPayload(bytes(text), options), options);
-  for (const text of ['[', ' {"n":1},', '[info] started', 'NaN', '-Infinity,']) {
+  for (const text of ['[', ' {"n":1},', '{n:1}', '[1, 2', 'NaN', '-Infinity,']) {
     assert.ok(doubtful(text), text);
     assert.not(doubtful(text, { ...guessed, raw: true }), text);
   }
-  for (const text of ['started', 'Nancy', '12 monkeys', '"a" is a letter', '', '{"n":1}']) {
+  for (const text of [
+    '[info] started',
+    '[2030-01-31] up',
+    'Nancy',
+    '12 monkeys',
+    '"a" is a letter',
+    '',
+    '{"n":1}',
+  ]) {
     assert.not(doubtful(text), text);
   }
 });

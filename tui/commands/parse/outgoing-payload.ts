@@ -50,9 +50,12 @@ export function outgoingPayload(
   };
 }
 
+/** Matches the start of a JSON object or array, but not a log line such as `[info] started`. */
+const jsonStart = /^\s*(?:\{|\[\s*(?:[[{"']|-?[\d.]+\s*,|$))/;
+const nonFiniteNumber = /^\s*-?(?:NaN|Infinity)\s*,?\s*$/;
+
 /**
- * Whether a text payload was probably meant as JSON: it begins with `[` or `{`, or is NaN or
- * Infinity. Always false with --raw or --content-type.
+ * Whether a text payload was probably meant as JSON. Always false with --raw or --content-type.
  */
 export function looksLikeBrokenJson(
   bytes: Uint8Array,
@@ -63,5 +66,10 @@ export function looksLikeBrokenJson(
     return false;
   }
   const start = Buffer.from(bytes.subarray(0, 100)).toString('latin1');
-  return /^\s*(?:[[{]|-?(?:NaN|Infinity)\s*,?\s*$)/.test(start);
+  return jsonStart.test(start) || nonFiniteNumber.test(start);
 }
+
+export const brokenJsonError = (advice = '') =>
+  usageError(
+    `The payload begins like JSON but is not valid JSON. Correct it, or send it as text with --content-type text/plain.${advice}`,
+  );

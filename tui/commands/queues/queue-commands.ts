@@ -51,7 +51,7 @@ export const send = defineCommand({
   name: 'queue send',
   summary: 'Send a message, or many',
   details:
-    'The payload is sent unchanged: as JSON if it is valid JSON, otherwise as text or bytes. 42 is valid JSON, and so is the hash 6063e25, which reads as a number. So use --raw for ids and hashes. Retries after a lost response are idempotent.',
+    'The payload is sent unchanged: as JSON if it is valid JSON, otherwise as text or bytes. Broken JSON is refused. 42 is valid JSON, and so is the hash 6063e25, which reads as a number. So use --raw for ids and hashes. Retries after a lost response are idempotent.',
   arguments: { queue: queueArgument, payload: payloadArgument },
   options: {
     ...sendOptions,

@@ -4,9 +4,11 @@ import { type CommandRig, startCommandLine, withCommands } from '../test/with-co
 
 const inTerminal = { terminal: { stdin: true, stdout: true, stderr: true } };
 
-/** Returns the warning that a script gets for a grant. */
+/** Returns the things that the refusal of a script's grant names. */
 const warningOf = async ({ run }: CommandRig, grant: string): Promise<string | undefined> =>
-  /This one opens (.*)\./.exec((await run(`grant add ${grant}`)).err)?.[1];
+  /This one opens (.*)\. To grant it anyway, add --yes/.exec(
+    (await run(`grant add ${grant}`)).err,
+  )?.[1];
 
 test("the refusal's own command, run word for word by the owner, lets the second user receive", () =>
   withCommands(async ({ run }) => {
@@ -39,7 +41,7 @@ test('info and lists name the access', () =>
     );
   }));
 
-test('a grant that opens a namesake asks first in a terminal, and warns in a script', () =>
+test('a grant that opens a namesake asks first in a terminal, and needs --yes in a script', () =>
   withCommands(async (rig) => {
     const { run } = rig;
     await run('queue create orders');
@@ -56,7 +58,8 @@ test('a grant that opens a namesake asks first in a terminal, and warns in a scr
     assert.is((await run(`${grant} --yes`, inTerminal)).exitCode, 0);
     await run('grant rm bob orders');
     assert.is(await warningOf(rig, 'bob orders --consume'), opened);
-    assert.is((await run('grant ls --name orders')).rows.length, 1);
+    assert.equal((await run('grant ls --name orders')).rows, []);
+    assert.is((await run(`${grant} --yes`)).exitCode, 0);
   }));
 
 test('the warning names only the things that the grant opens', () =>

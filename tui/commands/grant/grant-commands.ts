@@ -12,7 +12,7 @@ import type { AccessDecision, CallOptions, Chasqui, Grant } from '../../client/c
 import { omitUndefined } from '../../operations/omit-undefined.ts';
 import { paginate } from '../../operations/paginate.ts';
 import { type CommandContext, defineCommand, type RequiredPermission } from '../command.ts';
-import { usageError } from '../command-error.ts';
+import { CommandError, usageError } from '../command-error.ts';
 import { confirmFlag, planOnce } from '../confirm.ts';
 import { flag, integer, one, optional, text, type ValuesOf } from '../option.ts';
 import { table, text as textView, withCommandHints } from '../print/output-view.ts';
@@ -104,7 +104,7 @@ export const add = defineCommand({
     'Owners grant permissions on the exact names that they own, and on addresses in their topics. Admins may use any pattern. Quote a * or a #, or the shell replaces it.',
     'An address pattern is an MQTT filter. %u stands for the user, and %c for the MQTT client id. A client chooses its own id, so %c does not prove who the client is.',
     'Grants only add permissions, so they keep nobody out of a shared queue or a public topic.',
-    'A grant applies to the queue, the topic and the subscription of its name. If you may mean only one of them, the command asks first. In a script, it prints a warning and goes on.',
+    'A grant applies to the queue, the topic and the subscription of its name. If you may mean only one of them, the command asks first. A script then needs --yes.',
     'The permissions replace earlier ones for the same pattern. A grant for one name, or for addresses in one topic, is removed when that queue, topic or subscription is deleted.',
   ].join('\n'),
   arguments: {
@@ -135,10 +135,11 @@ export const add = defineCommand({
     const permissions = toPermissions(options);
     // The screen has asked already.
     const warning = !screen && (await warningOf(args, permissions, context));
-    if (warning && canAsk(shell) && !options.yes) {
+    if (warning && !options.yes && !canAsk(shell)) {
+      throw new CommandError('not_confirmed', `${warning} To grant it anyway, add --yes.`);
+    }
+    if (warning) {
       await context.confirm();
-    } else if (warning) {
-      note(`Warning: ${warning}`);
     }
 
     const grant = await (await client()).grants.put(username, pattern, permissions, call);

@@ -95,7 +95,7 @@ const finding = (heading: string, sentence: string, search: string) =>
 const flood = (name: string, cause: RegExp, fields: object): Incident => ({
   name,
   async stage(scene) {
-    await type('cluster', 'settings', '--history-bytes', `${limits.historyBytesMin}`);
+    await type('cluster', 'settings', '--history-bytes', `${limits.historyBytesMin}`, '--yes');
     await scene.client.queues.create({ name: 'builds', lateAfterMs: 3_000 });
     let buildMs = 40;
     scene.work('builds', () => workFor(buildMs), { concurrency: 3 });

@@ -70,4 +70,17 @@ test('more replicas than usable nodes are refused before any warning or question
   assert.equal(patches, []);
 });
 
+test('a shorter or smaller history waits for a yes, and a larger one does not', async () => {
+  const settings = { ...oneReplica, historyMs: 3_600_000, historyBytes: 64 * 2 ** 20 };
+  for (const option of ['--history 1m', '--history-bytes 8MiB']) {
+    const { err, patches } = await runAt(settings, option);
+    assert.match(err, /history shrinks from (1h to 1m|64 ?MiB to 8 ?MiB)\..*needs --yes/s);
+    assert.equal(patches, []);
+  }
+
+  for (const options of ['--history 1m --yes', '--history 1h --history-bytes 1GiB']) {
+    assert.is((await runAt(settings, options)).patches.length, 1, options);
+  }
+});
+
 test.run();

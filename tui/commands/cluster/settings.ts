@@ -33,7 +33,7 @@ export const settings = defineCommand({
   name: 'cluster settings',
   summary: 'Show the settings of the whole cluster; admins can change them',
   details:
-    'Closing a broker changes nothing that exists. The command lists what stays public. Raising the replication factor cannot be undone, so the command asks first. With three or more replicas, at least two must store a message before it is confirmed.',
+    'Closing a broker changes nothing that exists. The command lists what stays public. Shortening the history and raising the replication factor cannot be undone, so the command asks first. With three or more replicas, at least two must store a message before it is confirmed.',
   arguments: {},
   options: {
     closed: yesOrNo(
@@ -72,18 +72,20 @@ export const settings = defineCommand({
     typedValuesOf(await (await client()).clusterSettings(call)),
   view: () => withCommandHints(text(settingsText)),
   async question({ options, context }) {
-    const warning = await raiseWarning(options.copies, context);
-    return warning && `${warning} Go on?`;
+    const warnings = [
+      await historyWarning(options, context),
+      await raiseWarning(options.copies, context),
+    ].filter(Boolean);
+    return warnings.length > 0 ? `${warnings.join(' ')} Go on?` : undefined;
   },
   async run({
     options: { closed, keepAbsentQos0: keeps, history, historyBytes, copies, yes },
     context,
   }) {
     const { client, call } = context;
-    const warning = await raiseWarning(copies, context);
-    if (warning !== undefined) {
-      await confirmRaise(warning, yes, context);
-    }
+    const raise = await raiseWarning(copies, context);
+    const warnings = [await historyWarning({ history, historyBytes }, context), raise];
+    await confirmWarnings(warnings.filter(Boolean).join(' '), yes, context);
     const patch = omitUndefined({
       closed: closed && closed === 'yes',
       dropsAbsentQos0: keeps && keeps === 'no',
@@ -95,7 +97,7 @@ export const settings = defineCommand({
       return (await client()).clusterSettings(call);
     }
     const changed = await (await client()).updateClusterSettings(patch, call);
-    if (warning !== undefined) {
+    if (raise !== undefined) {
       context.note(
         'The new replicas are being created. To wait for them: chasqui cluster status --wait',
       );
@@ -103,6 +105,26 @@ export const settings = defineCommand({
     return changed;
   },
 });
+
+/** Says what a shorter or smaller history deletes. Undefined if neither limit is lowered. */
+async function historyWarning(
+  { history, historyBytes }: Record<'history' | 'historyBytes', number | undefined>,
+  { client, call }: CommandContext,
+): Promise<string | undefined> {
+  if ((history ?? historyBytes) === undefined) {
+    return undefined;
+  }
+  const { historyMs: ms = 0, historyBytes: bytes = 0 } = await (await client()).clusterSettings(
+    call,
+  );
+  const changes = [
+    history && history < ms && `from ${durationText(ms)} to ${durationText(history)}`,
+    historyBytes && historyBytes < bytes && `from ${sizeText(bytes)} to ${sizeText(historyBytes)}`,
+  ].filter(Boolean);
+  return changes.length === 0
+    ? undefined
+    : `The history shrinks ${changes.join(' and ')}. That deletes older finished messages of all queues, with their results and kept dedup ids.`;
+}
 
 /**
  * Says what raising the replication factor to `wanted` will do. Undefined if that is not more than
@@ -139,15 +161,15 @@ async function raiseWarning(
 }
 
 /**
- * Asks before the replication factor is raised. Where the command cannot or need not ask, it prints
- * the warning instead.
+ * Asks if there is a warning. Where the command cannot or need not ask, it prints the warning
+ * instead.
  */
-async function confirmRaise(
+async function confirmWarnings(
   warning: string,
   isConfirmed: boolean,
   context: CommandContext,
 ): Promise<void> {
-  if (context.screen !== undefined) {
+  if (warning === '' || context.screen !== undefined) {
     return;
   }
   if (isConfirmed || !canAsk(context.shell)) {

@@ -270,7 +270,7 @@ test('queue why says that the size of the history has ended kept ids, and only f
   withQueues(
     async ({ run, ana, directory }) => {
       await run(`login --data ${directory}/data --context admin`);
-      await run('cluster settings --history-bytes 8MiB --context admin');
+      await run('cluster settings --history-bytes 8MiB --yes --context admin');
       await run('context use ana');
       await run('queue create idle --dedup-until end --keep-acked-ids');
       await sendAsBob(job);

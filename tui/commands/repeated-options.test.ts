@@ -44,4 +44,12 @@ test('lists, searches, flags and equal values may repeat', () =>
     }
   }));
 
+test('an empty search is refused, alone or beside another, where it would change more messages', () =>
+  withCommands(async ({ run }) => {
+    for (const command of ['queue redrive q', 'sub retry s --delayed --search a']) {
+      const { err } = await run(`${command} --search=`);
+      assert.match(err, '--search: It is empty. For all messages, leave it out.');
+    }
+  }));
+
 test.run();

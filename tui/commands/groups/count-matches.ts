@@ -48,6 +48,17 @@ export const requiredSearchOption: typeof searchOption = {
   join: (earlier, later) => (earlier.trim() && later.trim() ? joinSearches(earlier, later) : ''),
 };
 
+/** The --search option of a command that otherwise changes all messages. It must not be empty. */
+export const narrowingSearchOption: typeof searchOption = {
+  ...searchOption,
+  parse(typed) {
+    if (typed.trim() === '') {
+      throw usageError('It is empty. For all messages, leave it out.');
+    }
+    return typed;
+  },
+};
+
 /** Returns a search that is not empty. `whole` is the command that acts on all messages. */
 export function requiredSearch(search: string | undefined, whole: string): string {
   if (search?.trim()) {

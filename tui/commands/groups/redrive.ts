@@ -5,12 +5,12 @@ import type { GroupMessages } from '../../client/internal.ts';
 import { countText } from '../../text/number-text.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
-import { searchOption } from '../common-options.ts';
 import { any, flag, type Option } from '../option.ts';
 import { text } from '../print/output-view.ts';
 import { ProgressLine } from '../print/progress-line.ts';
 import { printNoMatchAdvice } from '../print/search-with-progress.ts';
 import { needsPermission } from '../resource-commands.ts';
+import { narrowingSearchOption } from './count-matches.ts';
 import type { GroupKind } from './group-kind.ts';
 import { warnIneffectiveTerms, withIneffectiveTerms } from './search-term-warnings.ts';
 import { dedupIdsWarning, warnOfTakenIds } from './taken-dedup-id-warnings.ts';
@@ -35,7 +35,7 @@ export const redrive = (kind: GroupKind) =>
     name: `${kind.noun} redrive`,
     summary: 'Make dead letters ready again',
     arguments: { name: kind.argument, id: any('Ids of dead letters; none means all') },
-    options: { search: searchOption, rate },
+    options: { search: narrowingSearchOption, rate },
     examples: [
       `chasqui ${kind.noun} redrive ${kind.example}`,
       `chasqui ${kind.noun} redrive ${kind.example} 7-1234`,
@@ -117,7 +117,7 @@ export const retry = (kind: GroupKind) =>
     summary: 'Make messages that wait for a retry ready now',
     arguments: { name: kind.argument, id: any('Ids of messages; none means all') },
     options: {
-      search: searchOption,
+      search: narrowingSearchOption,
       delayed: flag('Also take messages that were sent with a delay, or postponed'),
       postponed: flag('Undo postpone instead: end its rule, and take only the postponed messages'),
     },

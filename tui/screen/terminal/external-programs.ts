@@ -1,8 +1,9 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { readSmallFile } from '../../../proto/shared/read-small-file.ts';
 import { exactFileTextOf } from '../../../proto/shared/text/text-file.ts';
 import { safeLines } from '../../text/safe-text.ts';
 import type { Terminal } from '../screen.ts';
@@ -39,7 +40,7 @@ export async function editInEditor(terminal: Terminal, text: string): Promise<st
       runOnTerminal(process.env.VISUAL || process.env.EDITOR || 'vi', [file]),
     );
     // Editors add a final newline.
-    return exactFileTextOf(await readFile(file)).replace(/\r?\n$/, '');
+    return exactFileTextOf(readSmallFile(file)).replace(/\r?\n$/, '');
   } finally {
     await rm(directory, { recursive: true, force: true });
   }

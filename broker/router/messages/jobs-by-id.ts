@@ -1,6 +1,7 @@
 // Finds and cancels the jobs of a queue by their dedup id.
 
 import type { CancelResult } from '../../../proto/http/unique-jobs.ts';
+import { parseKeepingNumbers } from '../../../proto/shared/text/json/parse-keeping-numbers.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { type AccessAction, type Actor, may } from '../../core/catalog/access/authorize.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
@@ -93,7 +94,7 @@ async function describe(
     attempts,
     dueAt,
     ...(postponed && { postponed }),
-    progress: progress && JSON.parse(progress),
+    progress: progress && parseKeepingNumbers(progress),
   };
 }
 

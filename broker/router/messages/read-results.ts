@@ -1,5 +1,6 @@
 import { EndsRequest } from '../../../proto/http/wait-for-result-schemas.ts';
 import { hashText } from '../../../proto/log/partition-hash.ts';
+import { parseKeepingNumbers } from '../../../proto/shared/text/json/parse-keeping-numbers.ts';
 import { type Actor, may } from '../../core/catalog/access/authorize.ts';
 import { formatMessageId, parseMessageId } from '../../core/routing/message-id.ts';
 import type {
@@ -123,7 +124,9 @@ async function shownTo(
     known.map(({ offset, origin }) => [formatMessageId(partition, offset), origin!.digest!]),
   );
   const progress = known.flatMap((one) =>
-    one.progress ? [[formatMessageId(partition, one.offset), JSON.parse(one.progress)]] : [],
+    one.progress
+      ? [[formatMessageId(partition, one.offset), parseKeepingNumbers(one.progress)]]
+      : [],
   );
   return {
     ends,

@@ -96,4 +96,35 @@ test('nack and reject both take their text as --error or as --reason', () =>
     assert.is(rows.map(({ error }) => error).join(''), 'abcd');
   }));
 
+test("extend renews a lease for the queue's lease time, and never cuts it to 30 s", () =>
+  withCommands(async ({ run }) => {
+    await run('queue create q --lease 1h');
+    await run('queue send q 1');
+    const [received] = (await run('queue receive q')).rows;
+
+    const [extended] = (await run(`queue extend q ${received.lease}`)).rows;
+    assert.ok(extended.leaseUntil >= received.leaseUntil, extended.leaseUntil);
+  }));
+
+test('the numbers of a progress reach REST unchanged', () =>
+  withCommands(async ({ run, url }) => {
+    await run('queue create q --lease 1h --dedup-until end');
+    await run('queue send q 1 --dedup-id a');
+    const [{ id, lease }] = (await run('queue receive q')).rows;
+    const [{ token }] = (await run('token create t --consume')).rows;
+    const progress = '{"row":1234567890123456789,"of":[1e999,0.5]}';
+    await run(`queue extend q ${lease} --progress ${progress}`);
+
+    const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' };
+    const ends = { method: 'POST', body: JSON.stringify({ ids: [id], waitMs: 0 }) };
+    for (const [path, request] of [
+      [`messages/${id}`, {}],
+      ['queues/q/job?dedupId=a', {}],
+      ['messages/ends', ends],
+    ] as const) {
+      const response = await fetch(`${url}/v1/${path}`, { headers, ...request });
+      assert.match(await response.text(), progress);
+    }
+  }));
+
 test.run();

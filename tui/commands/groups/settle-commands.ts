@@ -1,8 +1,9 @@
 import type { Readable } from 'node:stream';
 import { limits } from '../../../proto/limits.ts';
+import { parseKeepingNumbers } from '../../../proto/shared/text/json/parse-keeping-numbers.ts';
 import type { Settled, SettleRefused, SettleRequest } from '../../client/client.ts';
 import { omitUndefined } from '../../operations/omit-undefined.ts';
-import { countText, durationText } from '../../text/number-text.ts';
+import { countText } from '../../text/number-text.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { duration, flag, many, type OptionSet, text, type ValuesOf } from '../option.ts';
@@ -23,7 +24,11 @@ interface SettleVerb<O extends OptionSet> {
   /** Options for the example in the help. */
   readonly example?: string;
   /** Builds the request for a batch of leases. By default it has only the leases. */
-  readonly request?: (leases: string[], options: ValuesOf<O>) => SettleRequest;
+  readonly request?: (
+    leases: string[],
+    options: ValuesOf<O>,
+    fetchLeaseMs: () => Promise<number>,
+  ) => SettleRequest | Promise<SettleRequest>;
 }
 
 const settleCommand =
@@ -50,11 +55,14 @@ const settleCommand =
         const last = dead === 0 ? '' : ` No attempts left: ${countText(dead, 'new dead letter')}.`;
         return `${done} ${countText(rows.length, 'message')}.${last}`;
       },
-      run: ({ args: { name, lease: leases }, options, context }) =>
-        settleLeases(context, { kind, name, leases }, (batch) => ({
-          ...(request?.(batch, options) ?? { [verb]: batch }),
+      run({ args: { name, lease: leases }, options, context }) {
+        const fetchLeaseMs = async () =>
+          (await kind.calls(await context.client()).definition(name, context.call)).options.leaseMs;
+        return settleLeases(context, { kind, name, leases }, async (batch) => ({
+          ...((await request?.(batch, options, fetchLeaseMs)) ?? { [verb]: batch }),
           ...(Object(options).late && { late: true }),
-        })),
+        }));
+      },
     });
 
 const acking = { summary: 'Settle messages as done', done: 'Acked' };
@@ -129,24 +137,24 @@ export const extend = settleCommand('extend', {
   done: 'Extended the lease of',
   options: {
     late,
-    by: duration(`How long from now; default ${durationText(limits.leaseMsDefault)}`),
+    by: duration('How long from now; default the lease time of the queue or subscription'),
     progress: text('value', 'Progress for the sender: JSON or any text, up to 1 KiB', {
       shellOnly: true,
     }),
   },
   example: '--by 5m',
-  request: (leases, { by = limits.leaseMsDefault, progress }) => ({
-    extend: leases.map((lease) => ({
-      lease,
-      leaseMs: by,
+  async request(leases, { by, progress }, fetchLeaseMs) {
+    const extension = {
+      leaseMs: by ?? (await fetchLeaseMs()),
       progress: progress && jsonOrText(progress),
-    })),
-  }),
+    };
+    return { extend: leases.map((lease) => ({ lease, ...extension })) };
+  },
 });
 
 function jsonOrText(typed: string): unknown {
   try {
-    return JSON.parse(typed);
+    return parseKeepingNumbers(typed);
   } catch {
     return typed;
   }
@@ -186,11 +194,11 @@ async function* settleLeases(
     name,
     leases,
   }: { readonly kind: GroupKind; readonly name: string; readonly leases: readonly string[] },
-  requestOf: (leases: string[]) => SettleRequest,
+  requestOf: (leases: string[]) => Promise<SettleRequest>,
 ): AsyncGenerator<SettledLease, void, undefined> {
   const { messages } = kind.calls(await client());
   const settle = async (batch: string[]): Promise<SettledLease[]> => {
-    const { results, repeated } = await messages.settle(name, requestOf(batch), call);
+    const { results, repeated } = await messages.settle(name, await requestOf(batch), call);
     return results.map((result, index) => ({ ...explain(result, repeated), lease: batch[index]! }));
   };
   let count = 0;

@@ -1,5 +1,7 @@
 import { isUtf8 } from 'node:buffer';
+import { limits } from '../../../../proto/limits.ts';
 import { findValues, isJsonContent } from '../../../../proto/shared/text/json/json-scan.ts';
+import { parseKeepingNumbers } from '../../../../proto/shared/text/json/parse-keeping-numbers.ts';
 import type { EndedMessage, Ends } from '../../../router/messages/job-result-types.ts';
 
 /**
@@ -20,6 +22,21 @@ export function withResultText(body: unknown, json: Buffer): unknown {
       (typeof ack.contentType === 'string' && isJsonContent(ack.contentType));
     if (span !== undefined && isJson && ack?.result !== undefined) {
       ack.result = json.subarray(span.start, span.end);
+    }
+  }
+  return body;
+}
+
+/** Parses each progress of a settle request again, to keep its numbers exact. */
+export function withExactProgress(body: unknown, json: Buffer): unknown {
+  const { extend } = (body ?? {}) as { readonly extend?: unknown };
+  if (!Array.isArray(extend) || !extend.some((one) => one?.progress)) {
+    return body;
+  }
+  for (const [index, span] of (findValues(json, ['extend', '*', 'progress']) ?? []).entries()) {
+    // A reviver is slow, so it gets no text that is far above the limit of a progress.
+    if (span && extend[index]?.progress && span.end - span.start <= 2 * limits.progressBytesMax) {
+      extend[index].progress = parseKeepingNumbers(json.toString('utf8', span.start, span.end));
     }
   }
   return body;

@@ -1,6 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import { sumOf } from '../../../../proto/shared/sum.ts';
 import { isJsonContent } from '../../../../proto/shared/text/json/json-scan.ts';
+import { parseKeepingNumbers } from '../../../../proto/shared/text/json/parse-keeping-numbers.ts';
 import type { FeedMessage, FeedView } from '../../../router/feed/feed-types.ts';
 import type { SearchedPage } from '../../../router/lists/list-types.ts';
 import type {
@@ -349,7 +350,7 @@ export function latestMessagesJson(messages: readonly FeedMessage[], asText?: As
 export function messageStatusJson(status: MessageStatus, asText?: AsText): Buffer {
   const groups = status.groups.map((group) => ({
     ...withInstants(group),
-    progress: group.progress && JSON.parse(group.progress),
+    progress: group.progress && parseKeepingNumbers(group.progress),
     events: group.events?.map(withInstants),
   }));
   const out = new JsonChunks([status]);

@@ -15,7 +15,7 @@ import { BrokerError } from '../../../core/broker-error.ts';
 import type { MemoryBudget } from '../../../core/memory/memory-budget.ts';
 import { invalidField } from '../../../router/input-checks.ts';
 import type { PayerOf } from '../pipelined-requests.ts';
-import { withResultText } from './job-result-json.ts';
+import { withExactProgress, withResultText } from './job-result-json.ts';
 
 /** Input up to this size counts in no budget while it arrives. */
 export const freeInputBytes = 8 * 1024;
@@ -147,7 +147,7 @@ export const parseAnyJson: ReadJson = (json) => {
   if (isNestedDeeper(json, limits.jsonDepthMax)) {
     throw tooDeep();
   }
-  return withResultText(parse(json), json);
+  return withExactProgress(withResultText(parse(json), json), json);
 };
 
 const payloadPath = ['messages', '*', 'payload'];

@@ -25,6 +25,8 @@ interface OptionBase {
   readonly shellOnly?: true;
   /** The explanation in a form, if it differs from the summary and default. */
   readonly formHint?: string;
+  /** The default depends on other options, so a form does not fill it in. */
+  readonly defaultVaries?: true;
   /** The value's name in `--help`, if it differs from the usual one for the type. */
   readonly placeholder?: string;
   /** Help text that explains what setting the option to 0 means. */

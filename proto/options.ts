@@ -63,8 +63,11 @@ export const groupOptions = {
     min: 1,
     max: limits.maxAttemptsMax,
     default: limits.maxAttemptsDefault,
+    defaultVaries: true,
+    formHint: `Attempts until a dead letter. Default: ${limits.maxAttemptsDefault}, or ${limits.maxAttemptsMax} to keep an order`,
     everyday: true,
     summary: 'Attempts until a message is a dead letter',
+    details: `A new ordered queue or subscription gets ${limits.maxAttemptsMax}, unless it has a dead-letter queue or a webhook`,
   },
   ttlMs: {
     ...timeToLive,

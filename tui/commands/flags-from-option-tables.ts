@@ -88,7 +88,7 @@ export function flagsForUpdate(
 const formHints = (name: string, spec: OptionSpec): FormHints => ({
   label: optionLabel(name, spec),
   hint: spec.formHint ?? optionHint(spec, (value) => optionValueText(spec, value)),
-  initial: optionValueText(spec, spec.default),
+  initial: spec.defaultVaries ? '' : optionValueText(spec, spec.default),
   rare: !spec.everyday,
   group: spec.heading,
   ...(spec.shellOnly && { shellOnly: true }),

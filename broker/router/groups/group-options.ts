@@ -49,7 +49,7 @@ export function toGroupOptions(
   before?: LoggedOptions,
 ): LoggedOptions {
   const given = checkFields(QueueOptionsPatch, patch);
-  const checked = before ? given : withImpliedOptions(given);
+  const checked = before ? given : withDefaultAttempts(withImpliedOptions(given));
   const {
     expiredTo,
     overflow,
@@ -92,6 +92,18 @@ export function toGroupOptions(
     throw new BrokerError('invalid_options', { detail });
   }
   return merged;
+}
+
+/**
+ * Gives a new ordered group the most attempts, because a dead letter lets the later messages of its
+ * key overtake it. With `deadTo`, the user wants dead letters. A webhook uses up no attempts while
+ * its target is down.
+ */
+function withDefaultAttempts(given: GroupPatch): GroupPatch {
+  const mustKeepOrder = given.ordered === 'key' && !given.deadTo && !given.webhook;
+  return mustKeepOrder
+    ? { ...given, maxAttempts: given.maxAttempts ?? limits.maxAttemptsMax }
+    : given;
 }
 
 /**

@@ -10,7 +10,7 @@ import { backoffMs } from '../../backoff.ts';
 import type { GroupDispatcher } from '../../dispatch/group-dispatcher.ts';
 import type { Lease, LeaseHolder } from '../../dispatch/leases/lease.ts';
 import { isSameLease } from '../../dispatch/leases/lease-nonce.ts';
-import { retryBackoffMs } from '../../dispatch/retry-backoff.ts';
+import { orderedBackoffMs, retryBackoffMs } from '../../dispatch/retry-backoff.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import { takenBackReason } from '../../groups/taken-back-messages.ts';
 import { isFailedAttempt } from '../diagnosis/traffic-stats.ts';
@@ -209,7 +209,9 @@ function retryTime(
   lease: Lease,
   { definition, index }: DeliveryGroup,
 ): number {
-  const backoffDelayMs = retryBackoffMs(definition, index?.get(lease.offset)?.retry, lease);
+  const backoffDelayMs =
+    retryBackoffMs(definition, index?.get(lease.offset)?.retry, lease) ||
+    orderedBackoffMs(definition, lease);
   return backoffDelayMs > 0 ? delayStart + backoffDelayMs : 0;
 }
 

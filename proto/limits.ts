@@ -160,7 +160,7 @@ export const limits = {
   uniqueIdsMax: 1_000_000,
   /** Dedup ids of acked jobs, per partition. Part of the stored format (acked-ids.ts). */
   keptIdsMax: 1_000_000,
-  /** Beyond this, the oldest dead letters are dropped and counted. */
+  /** At this many dead letters, a group stops delivering (dead-letter-limit.ts). */
   deadMax: 1_000_000,
   leasedMax: 100_000,
   priorityMax: 9,

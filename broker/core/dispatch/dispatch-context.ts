@@ -19,6 +19,8 @@ export interface DispatchContext extends LeaseContext {
     isShifting(group: DeliveryGroup): boolean;
   };
   readonly rateLimits: RateLimits;
+  /** The limit on the dead letters of each group. */
+  readonly deadMax: number;
   /** The gates of the groups that have a rule of postponement, by group id. */
   readonly gates: ReadonlyMap<number, AdmissionGate>;
 }

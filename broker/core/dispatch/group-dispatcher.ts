@@ -15,6 +15,7 @@ import { grantLease, type PickedMessage } from './leases/grant-lease.ts';
 import type { EndingMessage, Lease, WaitingConsumer } from './leases/lease.ts';
 import { LeaseTable } from './leases/lease-table.ts';
 import type { LeaseClaim } from './leases/lease-token.ts';
+import { expiryCapacity } from './limits/dead-letter-limit.ts';
 import { groupCapacity, keyCapacity } from './limits/delivery-limits.ts';
 import { MessagePicker } from './message-picker.ts';
 import type { DeliveryCandidate } from './next-offsets-buffer.ts';
@@ -442,14 +443,18 @@ export class GroupDispatcher {
     return paired;
   }
 
-  /** Expires the overdue messages and returns the others. */
+  /**
+   * Expires the overdue messages and returns the others. An overdue one remains only if a lock or
+   * the limit on dead letters stops its expiry, and both stop delivery too.
+   */
   #endOverdue(taken: readonly PickedMessage[], context: DispatchContext): readonly PickedMessage[] {
     const neverExpires = this.group.definition.ttlMs === 0 && this.group.expiries.isEmpty;
     if (neverExpires || context.locks.isLocked(this.group.id)) {
       return taken;
     }
 
-    const expired = expiredAmong(this.group, taken, context.earliest);
+    const overdue = expiredAmong(this.group, taken, context.earliest);
+    const expired = overdue.slice(0, expiryCapacity(this, context.deadMax));
     if (expired.length === 0) {
       return taken;
     }

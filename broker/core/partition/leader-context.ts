@@ -24,6 +24,7 @@ import type {
 } from '../dispatch/leases/lease.ts';
 import { LeaseCounter } from '../dispatch/leases/lease-nonce.ts';
 import { BottleneckTracker } from '../dispatch/limits/bottleneck-tracker.ts';
+import { dropsDeadLetters } from '../dispatch/limits/dead-letter-limit.ts';
 import { RateLimits } from '../dispatch/limits/rate-limits.ts';
 import type { DataPartitionState } from '../groups/data-partition-state.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
@@ -62,7 +63,7 @@ const noWatchers: BacklogWatchers = { groups: () => [], has: () => false, worker
  * A partition's limits on dead letters and on the batch size of background work. Tests lower them.
  */
 export interface PartitionLimits {
-  /** The maximum number of dead letters per group. */
+  /** The limit on the dead letters of each group (dead-letter-limit.ts). */
   readonly deadMax: number;
   /** The number of scheduled messages of a group from which no more are postponed. */
   readonly postponedMax?: number;
@@ -99,6 +100,7 @@ export class LeaderContext implements DispatchContext {
   readonly dispatchers = new Map<number, GroupDispatcher>();
   readonly pending = new CommitWaiters((id, value) => this.reply(id, value));
   readonly locks = new GroupLocks(this.pending, (dispatcher) => this.wake(dispatcher));
+  readonly deadMax: number;
   readonly sliceMax: number;
   /**
    * How many more messages background work, such as expiry, may process before it must wait for a
@@ -137,7 +139,6 @@ export class LeaderContext implements DispatchContext {
   readonly headChecks = new Map<number, number>();
   /** The earliest date at which any message may expire, in ms. */
   sweepAt = Number.POSITIVE_INFINITY;
-  readonly #deadMax: number;
   /** The offsets of replaced jobs that could not be dropped at once, by group id. */
   readonly #deferredDrops = new Map<number, Set<number>>();
   /**
@@ -169,7 +170,7 @@ export class LeaderContext implements DispatchContext {
     this.senderRule = senderRule;
     this.drawTermNonce = drawTermNonce;
     this.catalog = sizes.catalog;
-    this.#deadMax = deadMax;
+    this.deadMax = deadMax;
     this.sliceMax = sliceMax;
     this.sliceBudget = sliceMax;
   }
@@ -379,11 +380,10 @@ export class LeaderContext implements DispatchContext {
     this.sweepAt = Math.min(this.sweepAt, at);
   }
 
-  /** Drops the oldest dead letters, with a log entry, if `count` more would exceed the limit. */
+  /** Makes space for `count` dead letters with a log entry, if the group drops its oldest ones. */
   evictDeadLetters(group: DeliveryGroup, count: number, by: string): void {
-    const excess = Math.min(group.dead.count, group.dead.count + count - this.#deadMax);
-    const dispatcher = this.dispatcherOf(group);
-    if (excess <= 0 || this.locks.isLocked(group.id)) {
+    const excess = Math.min(group.dead.count, group.dead.count + count - this.deadMax);
+    if (excess <= 0 || !dropsDeadLetters(group.definition) || this.locks.isLocked(group.id)) {
       return;
     }
 
@@ -393,7 +393,7 @@ export class LeaderContext implements DispatchContext {
       isReturned: true,
     }));
     const offset = this.append(settledEntry(group.id, Outcome.DROPPED_OVERFLOW, oldest, by));
-    this.locks.lockUntil(offset, dispatcher);
+    this.locks.lockUntil(offset, this.dispatcherOf(group));
   }
 
   /**

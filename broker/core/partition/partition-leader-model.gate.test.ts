@@ -195,7 +195,7 @@ class Rig {
     }
   }
 
-  /** Finishes all I/O, then receives and acks every message. None may remain. */
+  /** Finishes all I/O, deletes the dead letters, and receives and acks every other message. */
   drain(): void {
     this.#settleDown();
     for (let round = 0; round < 60; round++) {
@@ -204,6 +204,8 @@ class Rig {
         return;
       }
       for (const { id } of open) {
+        this.#leader.request({ type: 'purge', group: id, scope: 'dead', by: 'x' });
+        this.#settleDown();
         this.#receive(id, 100, 0, (grants) => this.#ackAll(id, grants));
       }
       this.#settleDown();

@@ -2,6 +2,8 @@
 // messages that keep back some of them.
 
 import { firstLine } from '../../../proto/shared/diagnosis/error-pattern.ts';
+import { stuckAttempts } from '../../../proto/shared/diagnosis/groups/blocked-key-cause.ts';
+import { deadLetterWarningShare } from '../../../proto/shared/diagnosis/groups/dead-letter-limit-causes.ts';
 import type { Symptoms } from '../../../proto/shared/diagnosis/groups/health-facts.ts';
 import { maxLeasedOf } from '../../core/dispatch/limits/delivery-limits.ts';
 import { holdEndOf, wholeGroup } from '../../core/dispatch/limits/worker-requested-holds.ts';
@@ -9,6 +11,7 @@ import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import type { LimitReport } from '../../core/partition/diagnosis/delivery-bottleneck-report.ts';
 import { postponedAt } from '../../core/postpone/postponed-state-lookups.ts';
 import { formatMessageId, parseMessageId } from '../../core/routing/message-id.ts';
+import { takeFirst } from '../../core/take-first.ts';
 import { type QuerySource, readEntries } from '../queries/query-source.ts';
 
 /** A health check examines at most this many of the oldest messages that block their keys. */
@@ -52,7 +55,13 @@ export function limitSymptoms(source: QuerySource, group: DeliveryGroup): Sympto
     ...detailsOf(source, group, report),
     ...holdSymptom(source, group, report),
     ...blockedSymptom(source, group),
+    ...deadLetterUseSymptom(group, report),
   };
+}
+
+function deadLetterUseSymptom({ dead }: DeliveryGroup, { deadMax }: LimitReport): Symptoms {
+  const isNear = deadMax !== undefined && dead.count >= deadLetterWarningShare * deadMax;
+  return isNear ? { deadLetterUse: [{ dead: dead.count, max: deadMax }] } : {};
 }
 
 /** Describes the limit that is in the way. */
@@ -151,7 +160,8 @@ function endedHold(heldJobs: LimitReport['heldJobs']) {
 
 /**
  * Finds the oldest message that has failed and now blocks later messages with the same key. A
- * message on its first attempt blocks them too, but that is normal and is not reported.
+ * message on its first attempt blocks them too, but that is normal and is not reported. Without
+ * such a message, it finds one that is stuck: it would block the next message of its key.
  */
 function blockedSymptom({ leader, partition }: QuerySource, group: DeliveryGroup): Symptoms {
   const order = group.index?.order;
@@ -161,7 +171,8 @@ function blockedSymptom({ leader, partition }: QuerySource, group: DeliveryGroup
     return hasAttempt && !isHolding && postponedAt(group, offset) === undefined;
   };
 
-  const offset = order?.blockingFrom(0, blockingExamined).find(hasFailed);
+  const offset =
+    order?.blockingFrom(0, blockingExamined).find(hasFailed) ?? stuckRetries(group).find(hasFailed);
   if (order === undefined || offset === undefined) {
     return {};
   }
@@ -169,4 +180,12 @@ function blockedSymptom({ leader, partition }: QuerySource, group: DeliveryGroup
   const message = formatMessageId(partition, offset);
   const attempts = group.attemptsOfLive(offset)!;
   return { blocked: { message, attempts, blocks: order.countBlockedBy(offset) } };
+}
+
+/** The oldest messages of an ordered group that have a key, and have failed too often. */
+function stuckRetries({ definition, index, retrying }: DeliveryGroup): number[] {
+  const oldest = definition.ordered === 'key' ? takeFirst(retrying, blockingExamined) : [];
+  return oldest
+    .filter(({ offset, attempts }) => attempts >= stuckAttempts && index!.get(offset)?.key)
+    .map(({ offset }) => offset);
 }

@@ -38,6 +38,7 @@ const problems: Record<IncidentKind, readonly Cause[]> = {
     'webhook_stopped',
     'webhook_waiting',
     'paused',
+    'dead_letters_full',
     'dead_letters_wait',
     'no_consumers',
     'deadlock',

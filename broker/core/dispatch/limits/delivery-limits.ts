@@ -10,16 +10,19 @@ import { readyCount } from '../../postpone/postponed-state-lookups.ts';
 import { takeFirst } from '../../take-first.ts';
 import type { DispatchContext } from '../dispatch-context.ts';
 import type { LeaseTable } from '../leases/lease-table.ts';
+import { deadLetterCapacity } from './dead-letter-limit.ts';
 import { wholeGroup } from './worker-requested-holds.ts';
 
 /** A group with its running jobs. */
 export interface GroupWithLeases {
   readonly group: DeliveryGroup;
   readonly leases: LeaseTable;
+  readonly ending?: ReadonlySet<number>;
   readonly isCheckingTokens?: boolean;
 }
 
-export interface LimitContext extends Pick<DispatchContext, 'now' | 'locks' | 'rateLimits'> {
+export interface LimitContext
+  extends Pick<DispatchContext, 'now' | 'locks' | 'rateLimits' | 'deadMax'> {
   /** The keys whose jobs are just being tried after a hold. The diagnosis counts them as held. */
   readonly justHeld?: ReadonlySet<number>;
 }
@@ -54,6 +57,10 @@ const deliveryLimits: readonly (GroupLimit | KeyLimit)[] = [
   {
     name: 'pause',
     capacity: ({ group }) => (group.definition.paused ? 0 : unlimited),
+  },
+  {
+    name: 'deadLetters',
+    capacity: (limited, { deadMax }) => (deadLetterCapacity(limited, deadMax) > 0 ? unlimited : 0),
   },
   {
     // An operation such as a purge, a change of leader, or the check of an earlier leader's tokens.

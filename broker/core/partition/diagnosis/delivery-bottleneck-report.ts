@@ -2,6 +2,7 @@
 import type { DeliveryLimit } from '../../../../proto/shared/diagnosis/groups/delivery-limits.ts';
 import { type HeldJob, probeMs } from '../../diagnosis/attempts/jobs-on-hold.ts';
 import { LeaseTable } from '../../dispatch/leases/lease-table.ts';
+import { dropsDeadLetters } from '../../dispatch/limits/dead-letter-limit.ts';
 import { heldCount, keysOverLimit } from '../../dispatch/limits/delivery-limits.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import { readyCount } from '../../postpone/postponed-state-lookups.ts';
@@ -18,6 +19,8 @@ export interface LimitReport {
   readonly heldJobs: readonly HeldJob[];
   /** The number of ready messages on hold. */
   readonly heldReady: number;
+  /** The number of dead letters at which delivery stops. Undefined if the oldest are dropped. */
+  readonly deadMax: number | undefined;
 }
 
 export function reportLimits(
@@ -25,14 +28,15 @@ export function reportLimits(
   group: DeliveryGroup,
   now: number,
 ): LimitReport {
-  const { bottleneckTracker, locks, rateLimits } = leader;
+  const { bottleneckTracker, locks, rateLimits, deadMax } = leader;
   const limited = leader.dispatchers.get(group.id) ?? { group, leases: new LeaseTable(group) };
 
   const heldJobs = leader.heldJobs.waiting(group, now);
   const justHeld = heldJobs.filter(
     ({ heldUntil, dueAt }) => now - heldUntil < probeMs || dueAt <= now,
   );
-  const context = { now, locks, rateLimits, justHeld: new Set(justHeld.map(({ key }) => key)) };
+  const heldKeys = new Set(justHeld.map(({ key }) => key));
+  const context = { now, locks, rateLimits, deadMax, justHeld: heldKeys };
 
   const isOnHold = heldJobs.length > 0 || rateLimits.holds.byGroup.has(group.id);
   const waitsOnlyForHold = isOnHold && readyCount(group, limited.leases) === 0;
@@ -50,5 +54,6 @@ export function reportLimits(
     fullKey: fullest?.key,
     heldJobs,
     heldReady: heldCount(limited, context),
+    deadMax: dropsDeadLetters(group.definition) ? undefined : deadMax,
   };
 }

@@ -1,4 +1,5 @@
 import type { IMessage } from '../../../../proto/log/protobuf-types.ts';
+import { expiryCapacity } from '../../dispatch/limits/dead-letter-limit.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import { startExpiryScan } from '../dispatch-runner.ts';
 import { LeaderPart } from '../leader-part.ts';
@@ -12,7 +13,8 @@ const blockedMs = 64;
  * Expires messages, whether or not a consumer asks for them. Messages with their own expiry time
  * are tracked individually, and the others are found at the head of their queue. A leased message
  * expires only if it is requeued. After a clock jump or leader change, a message behind one with a
- * later timestamp expires late, but never early.
+ * later timestamp expires late, but never early. A message that would exceed the limit on dead
+ * letters waits, and each sweep checks that limit again.
  */
 export class MessageExpiry extends LeaderPart {
   override readonly isBackground = true;
@@ -128,6 +130,8 @@ export class MessageExpiry extends LeaderPart {
       headChecks.delete(group.id);
     } else if (checkHeadAt > now) {
       this.leader.sweepBy(checkHeadAt);
+    } else if (expiryCapacity({ group }, this.leader.deadMax) === 0) {
+      this.leader.sweepBy(now);
     } else {
       this.#checkHead(group);
     }
@@ -174,7 +178,7 @@ export class MessageExpiry extends LeaderPart {
     const due = group.expiries.due(
       this.leader.earliest,
       ttlMs,
-      max,
+      Math.min(max, expiryCapacity(dispatcher, this.leader.deadMax)),
       (offset) => !dispatcher.isTaken(offset),
     );
     if (due.length > 0) {

@@ -185,8 +185,10 @@ export class GroupOperations extends LeaderPart {
     // Whether a running seek skips the redriven messages would depend on its progress.
     else if (seek !== undefined) {
       this.leader.refuse(id, 'seek_in_progress');
-    } else if (returned.count + chosen.length > limits.returnedMax) {
-      const detail = 'The queue holds too many returned messages (returnedMax).';
+    }
+    // One redrive may exceed the limit, because a dead letter takes as much memory already.
+    else if (returned.count >= limits.returnedMax) {
+      const detail = 'Too many messages await redelivery. Let the consumers take some first.';
       this.leader.refuse(id, 'limit_reached', detail);
     } else if (this.#exceedsLimit(dispatcher, offsets)) {
       this.#refuseFull(id);

@@ -52,6 +52,12 @@ const tooManyRetained: RefusedOutcome = {
     'The topic cannot retain more addresses (retainedMax, retainedIndexBytesMax, or the memory budget "retained"). Clear some with an empty retained message.',
 };
 
+const strandedId: RefusedOutcome = {
+  refused: 'limit_reached',
+  detail:
+    'An expired job keeps this dedup id, because the dead letters are at their limit. Redrive or delete some of them.',
+};
+
 /**
  * Stands for a slash of an Idempotency-Key in the producer id of messages to queues. Otherwise the
  * key `a/t` would have the id of the key `a` in the topic `t`. No key contains this character.
@@ -440,7 +446,7 @@ export class PublishHandler extends LeaderPart {
       return undefined;
     }
 
-    const refusal = queue && this.#refusalForNow();
+    const refusal = queue && (this.#gate.isStranded(original) ? strandedId : this.#refusalForNow());
     if (refusal !== undefined) {
       return refusal;
     }

@@ -1,5 +1,6 @@
 import type { IMessage } from '../../../../proto/log/protobuf-types.ts';
 import { hasCopyKey } from '../../dedup/keep-id-across-moves.ts';
+import { expiryCapacity } from '../../dispatch/limits/dead-letter-limit.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import type { PublishMessage } from '../input-and-effect-types.ts';
 import type { LeaderContext } from '../leader-context.ts';
@@ -35,6 +36,8 @@ export class UniqueIdGate {
   readonly #unique: UniqueJobs;
   /** The facts of jobs, by offset. Undefined while the entry is being read. */
   readonly #entries = new Map<number, EntryFacts | undefined>();
+  /** The overdue holders that the last `isOpenFor` could not make dead letters. */
+  readonly #stranded = new Set<number>();
 
   constructor(leader: LeaderContext, unique: UniqueJobs) {
     this.#leader = leader;
@@ -47,6 +50,9 @@ export class UniqueIdGate {
    */
   isOpenFor(messages: readonly PublishMessage[]): boolean {
     let isOpen = true;
+    if (this.#stranded.size > 0) {
+      this.#stranded.clear();
+    }
     const rivals = new Map<DeliveryGroup, Set<number>>();
     for (const given of messages) {
       const item = this.#unique.returningJob(given) ?? given;
@@ -62,11 +68,16 @@ export class UniqueIdGate {
       }
     }
     for (const [queue, offsets] of rivals) {
-      if (!this.#canAllRun(queue, [...offsets])) {
+      if (!this.#areDecided(queue, [...offsets])) {
         isOpen = false;
       }
     }
     return isOpen && this.#knowsEarlierCopies(messages);
+  }
+
+  /** Whether a holder can never run, but keeps its id because the dead letters are at their limit. */
+  isStranded(offset: number): boolean {
+    return this.#stranded.has(offset);
   }
 
   /**
@@ -121,10 +132,10 @@ export class UniqueIdGate {
   }
 
   /**
-   * Whether all these holders can still run. If not, expires those that cannot, or reads what that
-   * decision needs.
+   * Whether all these holders can still run, or are stranded. If not, expires those that cannot
+   * run, or reads what that decision needs.
    */
-  #canAllRun(queue: DeliveryGroup, offsets: readonly number[]): boolean {
+  #areDecided(queue: DeliveryGroup, offsets: readonly number[]): boolean {
     const leader = this.#leader;
     const { ttlMs } = queue.definition;
     if (ttlMs === 0 && queue.expiries.isEmpty) {
@@ -146,8 +157,20 @@ export class UniqueIdGate {
     if (tooLate.length === 0) {
       return true;
     }
+
+    const capacity = expiryCapacity(
+      leader.dispatchers.get(queue.id) ?? { group: queue },
+      leader.deadMax,
+    );
+    if (capacity === 0) {
+      for (const { offset } of tooLate) {
+        this.#stranded.add(offset);
+      }
+      return true;
+    }
+
     const dispatcher = leader.dispatcherOf(queue);
-    const messages = tooLate.map((holder) => ({
+    const messages = tooLate.slice(0, capacity).map((holder) => ({
       ...holder,
       isReturned: !queue.isWaitingInOrder(holder.offset),
     }));

@@ -1,5 +1,6 @@
+import { limits } from '../../../../proto/limits.ts';
 import type { Router } from '../../../router/router-interface.ts';
-import { isLive } from '../models/naive-queue.ts';
+import { countsOf, isLive } from '../models/naive-queue.ts';
 import { areSeeksStalled } from './audit-contents.ts';
 import { type LiveGroup, liveGroups } from './audit-groups.ts';
 import type { Audited } from './audited.ts';
@@ -20,7 +21,8 @@ export async function drain(simulation: Audited): Promise<void> {
       return;
     }
     for (const group of open) {
-      if ((await take(simulation, group)) > 0) {
+      const isPurged = await purgeDeadAtLimit(simulation, group);
+      if ((await take(simulation, group)) > 0 || isPurged) {
         gotAt = simulation.time.now;
       }
     }
@@ -63,6 +65,23 @@ async function resume(simulation: Audited, { name, parts }: LiveGroup): Promise<
       router.subscriptions.pause(world.actor, name, false),
     ),
   );
+}
+
+/** Purges the dead letters if they stop delivery. Returns whether it did. */
+async function purgeDeadAtLimit(simulation: Audited, group: LiveGroup): Promise<boolean> {
+  const { name, isSubscription, parts } = group;
+  if (parts.every(({ queue }) => countsOf(queue).dead < limits.deadMax)) {
+    return false;
+  }
+  const { world, ledger } = simulation;
+  ledger.purgeAsked(name);
+  await simulation.wait(
+    'a last purge',
+    world.call(`drain purges the dead letters of ${name}`, ({ queues, subscriptions }) =>
+      (isSubscription ? subscriptions : queues).purge(world.actor, name, 'dead'),
+    ),
+  );
+  return true;
 }
 
 /** Receives and acks one batch. Returns its size. */

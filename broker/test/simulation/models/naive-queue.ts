@@ -212,11 +212,13 @@ export function liveIn({ messages }: NaiveQueue): NaiveAmount {
 
 /**
  * Checks that no more messages are dropped than the limit requires. Dead letters have their own
- * limit.
+ * limit, at which only a group that drops other messages too may drop them.
  */
 export function mustExceedLimit(queue: NaiveQueue, all: readonly NaiveMessage[]): void {
   const going = all.filter(({ state }) => state !== 'dead');
   if (going.length === 0) {
+    const dropsByTtl = Number.isFinite(queue.leastTtl) && queue.deadOnExpiry.has(false);
+    must(queue.dropsOldest || dropsByTtl, `queue ${queue.id} drops dead letters`);
     return;
   }
   must(queue.dropsOldest, `queue ${queue.id} drops what is too much and was never told to`);

@@ -7,7 +7,14 @@ import { isBacklog } from './lateness.ts';
 
 /** A limit of delivery. It is `workers` if delivery would serve a further consumer. */
 export type DeliveryLimit =
-  'pause' | 'hold' | 'rate' | 'maxLeased' | 'maxLeasedPerKey' | 'keyOrder' | 'workers';
+  | 'pause'
+  | 'deadLetters'
+  | 'hold'
+  | 'rate'
+  | 'maxLeased'
+  | 'maxLeasedPerKey'
+  | 'keyOrder'
+  | 'workers';
 
 /** The symptoms of a group's limit, and of holds and failed messages that keep back single keys. */
 export interface LimitSymptoms {
@@ -44,8 +51,10 @@ export interface LimitSymptoms {
      */
     readonly hasEnded?: boolean;
   };
-  /** A failed message that keeps `blocks` later messages of its key waiting. */
+  /** A failed message that keeps `blocks` later messages of its key waiting. There may be none. */
   blocked?: { readonly message: string; readonly attempts: number; readonly blocks: number };
+  /** For each partition whose dead letters are near the limit that stops its delivery. */
+  deadLetterUse?: readonly { readonly dead: number; readonly max: number }[];
   /** The keys of the messages that symptoms name, by id. */
   keys?: Readonly<Record<string, string>>;
 }
@@ -81,5 +90,5 @@ export function mergeLimits(reports: readonly Part[]): DeliveryLimit | undefined
 /** Whether delivery has stopped until a person or a worker's hold allows it again. */
 export function isDeliveryStopped(health: Judged): boolean {
   const limit = deliveryLimitOf(health);
-  return limit === 'pause' || limit === 'hold';
+  return limit === 'pause' || limit === 'deadLetters' || limit === 'hold';
 }

@@ -23,6 +23,7 @@ import {
   webhookStopText,
 } from '../format-text.ts';
 import { deliverableCounts, waitingFacts, waitingText } from './count-waiting-messages.ts';
+import { deadLettersFullRow } from './dead-letter-limit-causes.ts';
 import {
   deadErrorOf,
   failedPercent,
@@ -229,6 +230,7 @@ export const failureRows = [
       text: 'Consume or purge the messages that fill the quota, or raise it.',
     }),
   }),
+  deadLettersFullRow,
   defineQueueCause({
     cause: 'webhook_stopped',
     meaning: 'The webhook has [lost its permissions](../webhooks.md#keep-a-webhook-running).',

@@ -267,7 +267,15 @@ function mergeSymptoms(reports: readonly HealthReport[]): Symptoms {
       Object.assign(symptoms, { [name]: found.at(earliest.some((one) => one === name) ? 0 : -1) });
     }
   }
-  const lists = ['tries', 'lateAcks', 'deadErrors', 'moved', 'lost', 'leaseTrends'] as const;
+  const lists = [
+    'tries',
+    'lateAcks',
+    'deadErrors',
+    'moved',
+    'lost',
+    'leaseTrends',
+    'deadLetterUse',
+  ] as const;
   for (const name of lists) {
     Object.assign(symptoms, { [name]: all.flatMap((one): readonly unknown[] => one[name] ?? []) });
   }

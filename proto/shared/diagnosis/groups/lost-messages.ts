@@ -103,7 +103,6 @@ export const lostMessagesRow = defineQueueCause({
     return {
       look: own('info'),
       text: `If messages must wait longer, as in an outage, raise the ${limit}.`,
-      more: "Raise it in your program's definitions too, or their next apply sets it back.",
       key: ['options', `raises the ${limit}`, isMostlyDropped(facts) ? 'maxLength' : 'ttl'],
     };
   },

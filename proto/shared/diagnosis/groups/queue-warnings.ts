@@ -5,14 +5,15 @@
 import { type Advice, type CauseFacts, defineQueueCause } from '../cause-definition.ts';
 import type { HealthProblem } from '../cluster/node-problems.ts';
 import { formatAge, formatCount, formatRunTime } from '../format-text.ts';
+import { blockedKeyRow } from './blocked-key-cause.ts';
 import {
   deliverableCounts,
   unservedCounts,
   waitingCount,
   waitingFacts,
   waitingText,
-  waitsForJobs,
 } from './count-waiting-messages.ts';
+import { deadLettersFillingRow } from './dead-letter-limit-causes.ts';
 import { deliveryLimitOf, isDeliveryStopped } from './delivery-limits.ts';
 import { allowedWait, chosenWait } from './finding-tolerances.ts';
 import { isConsumed } from './health-facts.ts';
@@ -326,31 +327,9 @@ export const warningRows = [
   }),
   fallingBehindRow,
   onHoldRow,
-  defineQueueCause({
-    cause: 'blocked_key',
-    meaning: 'A failed message blocks its key.',
-    find: ({ symptoms: { blocked, keys } }) =>
-      blocked && { facts: { ...blocked, key: keys?.[blocked.message] || undefined } },
-    facts: { message: 'public', attempts: 'public', blocks: 'public', key: 'private' },
-    countedBy: 'blocks',
-    allowance: () => allowedWait,
-    isAside: waitsForJobs,
-    sentence: ({ message, blocks, key }) =>
-      `Blocked key${key ? ` "${key}"` : ''}: ${message} waits for a retry, with ${formatCount(blocks)} waiting behind it.`,
-    title: 'A failed message blocks its key',
-    summary: ({ key }) => `a failed message blocks ${key ? `key "${key}"` : 'its key'}`,
-    effect: 'late',
-    role: 'afterFailures',
-    advise: ({ facts: { message }, own }) => ({
-      look: own('browse', '--state', 'blocking'),
-      text: 'Fix the cause of its failure.',
-      more: 'Deleting the message also frees its key.',
-      repair: { command: own('retry', message), isSafe: false },
-      key: ['retry', `retries ${message} now`],
-    }),
-    example: 'blocking',
-  }),
+  blockedKeyRow,
   expiringRow,
+  deadLettersFillingRow,
   defineQueueCause({
     cause: 'dedup_full',
     meaning: 'The partition has [forgotten dedup ids early](../unique-jobs.md#dedup-windows).',

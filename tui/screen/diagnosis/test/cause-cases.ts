@@ -61,6 +61,21 @@ export const queueCases: Readonly<Record<string, QueueCase>> = {
     },
     says: 'Webhook down: HTTP 503. 50 waiting for shop.example.',
   },
+  dead_letters_full: {
+    health: {
+      symptoms: {
+        deadLetterUse: [
+          { dead: 60, max: 100 },
+          { dead: 105, max: 100 },
+        ],
+      },
+    },
+    says: 'Delivery has stopped: 105 dead letters, and the limit is 100.',
+  },
+  dead_letters_filling: {
+    health: { symptoms: { deadLetterUse: [{ dead: 60, max: 100 }] } },
+    says: 'Delivery will stop at 100 dead letters, and there are 60.',
+  },
   dead_not_moved: {
     health: { symptoms: { notMoved: { target: 'morgue', reason: 'setter_has_no_right' } } },
     says: 'Dead letters cannot move to morgue: the user who set --dead-to has lost the permission.',

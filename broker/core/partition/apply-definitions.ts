@@ -1,8 +1,10 @@
 // Copies definitions from the catalog into a partition's log, and seals queues before they are
 // deleted as empty.
+
 import type { DefinitionChange } from '../catalog/partition-definition-updates.ts';
 import { encodeDefinition } from '../groups/group-definition.ts';
 import { encodeTopicDefinition } from '../topics/topic-stream.ts';
+import { hasWaitingMessagesIn } from '../topics/waiting-messages.ts';
 import type { InputOf } from './input-and-effect-types.ts';
 import type { LeaderContext } from './leader-context.ts';
 import type { ScheduleRunner } from './schedule-runner.ts';
@@ -148,7 +150,9 @@ export function sealQueue(leader: LeaderContext, { id, group, definedAt }: Input
  */
 export function sealTopic(leader: LeaderContext, { id, group, definedAt }: InputOf<'seal'>): void {
   const { state, log, locks } = leader;
-  const hasMessages = state.topics.get(group)!.hasMessages || state.retained.count(group) > 0;
+  const topic = state.topics.get(group)!;
+  const hasMessages =
+    topic.hasMessages || state.retained.count(group) > 0 || hasWaitingMessagesIn(state)(topic);
   if (locks.isRemoving(group)) {
     leader.refuse(id, 'topic_not_found');
   } else if (hasMessages || log.suffix().some(({ entry }) => entry.message?.stream === group)) {

@@ -10,6 +10,7 @@ import type { ClientSession } from './client-session.ts';
 import type { SessionSettings } from './client-session-registry.ts';
 
 const dayMs = 86_400_000;
+const root = { user: 'root', admin: true };
 const filterOf = (filter: string) => ({
   filter,
   qos: 1,
@@ -114,6 +115,54 @@ test('the waiting messages of a deleted private topic are withheld', () =>
     await publish(rig, ['secret/a=1'], {}, ben);
     await rig.router.topics.delete(ben, 'secret');
     assert.is((await messagesOf(session))[0]?.isWithheld, true);
+  }));
+
+/**
+ * On a closed broker, publishes a message to the automatic topic `alarm` for an offline reader, and
+ * one to `idle` for nobody. Returns when the idle time of both is over.
+ */
+async function publishAndIdle(rig: RuntimeRig): Promise<void> {
+  const device = { ...ben, grants: [{ pattern: '*', rights: ['publish' as const] }] };
+  await rig.router.updateSettings(root, { closed: true });
+  assert.equal(await publish(rig, ['alarm/door=open'], {}, device), ['ok']);
+  rig.clock.tick(dayMs / 4);
+  assert.equal(await publish(rig, ['idle/door=open'], {}, device), ['ok']);
+  await untilDeleted(rig, 'idle');
+}
+
+const untilDeleted = (rig: RuntimeRig, topic: string) =>
+  passUntil(
+    rig,
+    'it is deleted',
+    () => !rig.runtime.catalog.log.state.topics.get(topic),
+    3_600_000,
+  );
+
+test('an idle private topic stays until an offline session has got its messages', () =>
+  withRuntime(async (rig) => {
+    await (await subscribed(rig, ['alarm/#'])).detach({ sendWill: false });
+    await publishAndIdle(rig);
+
+    const adoption = rig.router.topics.create(root, 'alarm', { partitions: 3 });
+    assert.is(await codeOf(adoption), 'topic_exists');
+
+    const session = await attach(rig);
+    const [message] = await messagesOf(session);
+    assert.equal([lineOf(message!), message!.isWithheld], ['alarm/door=open', false]);
+
+    await session.inboxes[0]!.record({ acked: [message!.offset] });
+    await untilDeleted(rig, 'alarm');
+  }));
+
+test('an idle private topic stays while a $share group with a wildcard has its messages', () =>
+  withRuntime(async (rig) => {
+    const routes = ['*/door', 'alarm/door'];
+    await rig.router.subscriptions.createShared('doors', '*/door', {}, { maker: 'ann', routes });
+    await publishAndIdle(rig);
+    assert.ok(rig.runtime.catalog.log.state.topics.get('alarm'));
+
+    await rig.router.subscriptions.purge(root, 'doors', 'all');
+    await untilDeleted(rig, 'alarm');
   }));
 
 for (const lowered of [

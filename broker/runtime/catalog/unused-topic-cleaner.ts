@@ -2,6 +2,7 @@ import { limits } from '../../../proto/limits.ts';
 import type { IEntry } from '../../../proto/log/protobuf-types.ts';
 import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
 import type { CatalogState } from '../../core/catalog/catalog-state.ts';
+import { hasWaitingMessagesIn } from '../../core/topics/waiting-messages.ts';
 import type { CatalogRunner, QueueRunner } from '../partition/partition-runner.ts';
 
 const checkIntervalMs = 10_000;
@@ -69,7 +70,10 @@ export class UnusedTopicCleaner {
 
   async #removeIdle(runner: QueueRunner): Promise<void> {
     const { topics, retained } = runner.log.state;
-    for (const { id, definition, hasMessages, usedAt, isSealed } of topics.values()) {
+    // The seal checks this too, but would scan all sessions again for each topic that stays.
+    let hasWaitingMessages: ReturnType<typeof hasWaitingMessagesIn> | undefined;
+    for (const stream of topics.values()) {
+      const { id, definition, hasMessages, usedAt, isSealed } = stream;
       if (hasMessages || retained.count(id) > 0) {
         continue;
       }
@@ -81,7 +85,11 @@ export class UnusedTopicCleaner {
         this.#node.earliest - usedAt > limits.automaticTopicIdleMs &&
         !this.#catalog.subscriptionOf(topic.name);
       // A topic with an owner stays, because it might come back without one.
-      if ((isIdle && !topic.owner) || isSealed) {
+      if (!isSealed && (!isIdle || topic.owner)) {
+        continue;
+      }
+      hasWaitingMessages ??= hasWaitingMessagesIn(runner.log.state);
+      if (!hasWaitingMessages(stream)) {
         await this.remove(topic, runner);
       }
     }

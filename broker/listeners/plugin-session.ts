@@ -10,6 +10,12 @@ import type { Router } from '../router/router-interface.ts';
 import type { CreateTopic } from '../router/topics/topic-types.ts';
 import { auditedFields } from './audited-fields.ts';
 import type { ListenerContext } from './listener.ts';
+import {
+  messageFields,
+  receiveFields,
+  refuseUnknownFields,
+  settleFields,
+} from './plugin-session-fields.ts';
 
 export type { Settlement };
 
@@ -113,6 +119,7 @@ export class Session {
   /** Resolves when the message is stored durably. Concurrent sends share one write to the disk. */
   async send(to: Destination, message: Message): Promise<api.Receipt> {
     const [kind, name] = parseTarget(to, 'queue', 'topic');
+    refuseUnknownFields(message, messageFields);
     const {
       payload,
       contentType,
@@ -164,6 +171,7 @@ export class Session {
     { signal, ...options }: ReceiveOptions = {},
   ): Promise<readonly api.Delivery[]> {
     const [calls, name] = this.#groupOf(from);
+    refuseUnknownFields(options, receiveFields);
     const identity = this.#connection.identify();
     if (this.#closing.aborted) {
       throw new BrokerError('shutting_down');
@@ -199,6 +207,7 @@ export class Session {
    */
   async settle(from: Source, leases: Settlement): Promise<readonly api.SettleResult[]> {
     const [calls, name] = this.#groupOf(from);
+    refuseUnknownFields(leases, settleFields);
     return calls.settle(this.#connection.identify(), name, {
       ...noLeases,
       ...leases,
@@ -262,6 +271,7 @@ function parseTarget<Kind extends string>(target: Target, ...kinds: Kind[]): [Ki
   const names = Object(target) as Record<Kind, string>;
   const [kind, second] = kinds.filter((kind) => typeof names[kind] === 'string');
   if (kind !== undefined && second === undefined) {
+    refuseUnknownFields(target, { offered: kind === 'topic' ? [kind, 'path'] : [kind] });
     return [kind, names[kind]];
   }
   const detail = `The first argument must be ${kinds.map((kind) => `{ ${kind}: NAME }`).join(' or ')}.`;

@@ -93,6 +93,34 @@ test('input that REST refuses is refused with a code, and nothing is stored', ()
     assert.is((await session.get(orders)).counts.accepted, 0);
   }));
 
+test('an unknown field is refused, so that no delay, lease time or ack is lost', () =>
+  withSession(async (session) => {
+    const send = (fields: object) => session.send(orders, { payload: 'x', ...fields });
+    const cases = [
+      [() => send({ delayMs: 3_600_000 }), /delayMs is not a known field. Use .*dueAt/],
+      [() => send({ dedupID: 'a' }), /dedupID is not a known field. Use .*dedupId/],
+      [() => session.send({ ...orders, key: 'a' } as never, { payload: 'x' }), /key is not/],
+      [() => session.send({ ...orders, path: 'a' } as never, { payload: 'x' }), /path is not/],
+      [() => session.create({ queue: 'q', private: true } as never), /private is not/],
+      [() => session.receive(orders, { lease: 60_000 } as never), /lease is not .*leaseMs/],
+      [() => session.settle(orders, { acks: ['lease'] } as never), /acks is not .*ack,/],
+    ] as const;
+    for (const [call, detail] of cases) {
+      assert.match(await call().then(() => 'accepted', String), detail);
+    }
+    assert.is((await session.get(orders)).counts.accepted, 0);
+  }));
+
+test('a received message can be sent on as it is', () =>
+  withSession(async (session) => {
+    await session.send(orders, { payload: 'x', key: 'a', dedupId: 'a', ttlMs: 3_600_000 });
+    const [message] = await session.receive(orders);
+
+    await session.create({ queue: 'copies' });
+    await session.send({ queue: 'copies' }, message!);
+    assert.is((await session.receive({ queue: 'copies' }))[0]!.key, 'a');
+  }));
+
 for (const contract of [1, 2]) {
   test(`the router refuses an identity that auth did not make, under contract version ${contract}`, () =>
     withSession(async (_, { router, auth, token }) => {

@@ -166,8 +166,14 @@ export const layers: readonly Layer[] = [
     node: false,
   },
   {
-    at: ['broker/listeners/plugin-session.ts'],
-    ours: ['broker/listeners/audited-fields.ts', 'type:broker/', 'proto/', ...coreErrors],
+    at: ['broker/listeners/plugin-session.ts', 'broker/listeners/plugin-session-fields.ts'],
+    ours: [
+      'broker/listeners/audited-fields.ts',
+      'broker/listeners/plugin-session-fields.ts',
+      'type:broker/',
+      'proto/',
+      ...coreErrors,
+    ],
     packages: [],
     node: false,
   },

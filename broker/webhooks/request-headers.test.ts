@@ -67,13 +67,10 @@ test('the signature fits only its own body and id', () => {
   assert.throws(() => verify(payload, { 'webhook-id': 'other' }));
 });
 
-test('headers of a message that are too long for a server are left out and marked', () => {
-  const sent = (value: string) => {
-    const headers = headersOf({ headers: [{ name: 'a', value }] });
-    return [headers['chasqui-headers']?.length, headers['chasqui-headers-omitted']];
-  };
-  assert.equal(sent('x'.repeat(4_094)), [4_096, undefined]);
-  assert.equal(sent('я'.repeat(700)), [undefined, 'true']);
+test('the largest headers of a message are sent whole, so no target acks it without them', () => {
+  const value = 'я'.repeat(4_000);
+  const headers = headersOf({ headers: [{ name: 'a', value }] });
+  assert.is(new URLSearchParams(headers['chasqui-headers']).get('a'), value);
 });
 
 test.run();

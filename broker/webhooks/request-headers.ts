@@ -1,4 +1,3 @@
-import { limits } from '../../proto/limits.ts';
 import { traceHeadersOf } from '../../proto/shared/text/trace-headers.ts';
 import type { GroupRecord } from '../core/catalog/catalog-record.ts';
 import type { Delivery } from '../router/messages/message-types.ts';
@@ -18,7 +17,6 @@ export function requestHeaders(
   const encoded = new URLSearchParams(
     headers.map(({ name, value }): [string, string] => [name, value]),
   ).toString();
-  const fits = encoded.length <= limits.webhookHeaderBytesMax;
   const trace = traceHeadersOf((wanted) => headers.find(({ name }) => name === wanted)?.value);
   return {
     ...Object.fromEntries(trace.map(({ name, value }) => [name, value])),
@@ -33,7 +31,6 @@ export function requestHeaders(
     ...(address !== undefined && {
       'chasqui-address': address.split('/').map(encodeURIComponent).join('/'),
     }),
-    ...(encoded !== '' &&
-      (fits ? { 'chasqui-headers': encoded } : { 'chasqui-headers-omitted': 'true' })),
+    ...(encoded !== '' && { 'chasqui-headers': encoded }),
   };
 }

@@ -81,7 +81,7 @@ async function answer(request: IncomingMessage): Promise<{ status: number; text?
     return { status: 204 };
   } catch (error) {
     console.log(`${headers['webhook-id']} has failed: ${error}`);
-    // 503 costs the message no attempt. The broker stores the text, and the sender can read it.
+    // 503 costs the message no attempt. The broker stores the text as the message's error.
     return { status: error instanceof Unavailable ? 503 : 422, text: String(error) };
   }
 }

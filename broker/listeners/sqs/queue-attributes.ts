@@ -7,7 +7,7 @@ import {
   noEffectPrefix,
 } from '../../../proto/options.ts';
 import type { QueueDefinition } from '../../router/groups/group-definition-lookup.ts';
-import { integerIn, parseObject } from './decode-request.ts';
+import { integerIn, isObject, parseObject } from './decode-request.ts';
 import { arnOf, isFifo, nameIn } from './sqs-call.ts';
 import { SqsError } from './sqs-error.ts';
 
@@ -166,27 +166,39 @@ export function parseAttributes(
   return new Map(parsed);
 }
 
-const encryptionSwitches = ['SqsManagedSseEnabled', 'KmsMasterKeyId'] as const;
-
 /**
- * Refuses attributes that turn on encryption, because a node encrypts no stored message. A queue
- * may have such a value from an earlier release. Repeating that value changes nothing, and passes.
+ * Refuses attributes that promise a protection which a node does not give. A queue may have such a
+ * value from an earlier release. Repeating that value changes nothing, and passes.
  */
-export function refuseEncryption(
+export function refuseMissingProtection(
   given: ReadonlyMap<AttributeName, string>,
   queue: QueueDefinition | undefined,
 ): void {
-  for (const name of encryptionSwitches) {
-    const { initial: off = '' } = specOf(name);
-    const value = given.get(name) ?? off;
-    if (value !== off && value !== (queue && attributeOf(queue, name))) {
-      throw new SqsError(
-        'InvalidAttributeValue',
-        `Chasqui does not encrypt stored messages, so ${name} must be ${off || 'empty'} or omitted. ` +
-          "To protect them, encrypt the node's disk or database.",
-      );
+  for (const [name, value] of given) {
+    const problem = protectionProblem(name, value);
+    if (problem && value !== (queue && attributeOf(queue, name))) {
+      throw new SqsError('InvalidAttributeValue', problem);
     }
   }
+}
+
+function protectionProblem(name: AttributeName, value: string): string | undefined {
+  const { initial: off = '' } = specOf(name);
+  if ((name === 'SqsManagedSseEnabled' || name === 'KmsMasterKeyId') && value !== off) {
+    return (
+      `Chasqui does not encrypt stored messages, so ${name} must be ${off || 'empty'} or omitted. ` +
+      "To protect them, encrypt the node's disk or database."
+    );
+  }
+
+  const statements = name === 'Policy' ? [parseObject(value)?.Statement].flat() : [];
+  if (statements.some((statement) => isObject(statement) && statement.Effect === 'Deny')) {
+    return (
+      'Chasqui does not enforce a Policy, so remove its Deny statements. ' +
+      'To keep other users out, run chasqui queue update NAME --private yes.'
+    );
+  }
+  return undefined;
 }
 
 /**

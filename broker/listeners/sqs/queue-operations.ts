@@ -19,7 +19,7 @@ import {
   attributesOf,
   labelPrefix,
   parseAttributes,
-  refuseEncryption,
+  refuseMissingProtection,
   toPatch,
   unknownAttribute,
 } from './queue-attributes.ts';
@@ -48,7 +48,7 @@ const createQueue: SqsOperation = async (call) => {
   const given = parseAttributes(fields.textMap('Attributes'), fifo);
   const tags = toTagLabels([...fields.textMap('tags'), ...fields.textMap('Tags')]);
   let queue = await lookUpQueue(call, name, true);
-  refuseEncryption(given, queue);
+  refuseMissingProtection(given, queue);
   if (queue === undefined) {
     checkName(name, given.get('FifoQueue') === 'true');
     const defaults = parseAttributes(
@@ -171,7 +171,7 @@ const setQueueAttributes: SqsOperation = async (call) => {
       'FifoQueue cannot be changed. Create a new queue instead.',
     );
   }
-  refuseEncryption(given, queue);
+  refuseMissingProtection(given, queue);
   const patch = toPatch(given, { [modifiedLabel]: toSeconds(call.now()) });
   // A queue that keeps its dead letters must not begin to lose them because a tool sets its
   // attributes again.

@@ -119,6 +119,32 @@ sqsTest('a call that turns on encryption is refused, and changes nothing', async
   assert.is(await errorOf(sqs.getQueueUrl({ QueueName: 'encrypted' })), 'QueueDoesNotExist');
 });
 
+const allow = { Effect: 'Allow', Principal: '*', Action: 'sqs:SendMessage' };
+const deny = { ...allow, Effect: 'Deny' };
+
+sqsTest('a Policy that denies something is refused, unless the queue has it', async (node) => {
+  const { sqs } = node;
+  const { name, at } = await node.queue({ Policy: JSON.stringify({ Statement: [allow] }) });
+
+  for (const Statement of [deny, [allow, deny]]) {
+    const Attributes = { Policy: JSON.stringify({ Statement }) };
+    for (const call of [
+      () => sqs.createQueue({ QueueName: 'denied', Attributes }),
+      () => sqs.setQueueAttributes({ ...at, Attributes }),
+    ]) {
+      const refusal = await call().then(() => 'accepted', String);
+      assert.match(refusal, /^InvalidAttributeValue: Chasqui does not enforce a Policy/);
+    }
+  }
+  assert.is(await errorOf(sqs.getQueueUrl({ QueueName: 'denied' })), 'QueueDoesNotExist');
+
+  // An earlier release stored such a policy as this label.
+  const Policy = JSON.stringify({ Statement: [deny] });
+  await node.rest('PATCH', `/queues/${name}`, { labels: { 'sqs.no-effect.Policy': Policy } });
+  await sqs.createQueue({ QueueName: name, Attributes: { Policy } });
+  await sqs.setQueueAttributes({ ...at, Attributes: { Policy, DelaySeconds: '5' } });
+});
+
 sqsTest(
   'a stored encryption attribute can be repeated and removed, but not changed',
   async (node) => {

@@ -14,7 +14,7 @@ import { CommandError, usageError } from '../command-error.ts';
 import { requirePermission } from '../confirm.ts';
 import { flagsOf, readFlags, typedValues } from '../flags-from-option-tables.ts';
 import { sendBatch } from '../messages/send-lines.ts';
-import { parseAddress, payloadArgument } from '../messages/send-options.ts';
+import { newPayloadArgument, parseAddress } from '../messages/send-options.ts';
 import { flag, one } from '../option.ts';
 import { outgoingPayload } from '../parse/outgoing-payload.ts';
 import { readPayload } from '../parse/read-payload.ts';
@@ -106,8 +106,7 @@ export const resend = (kind: GroupKind) =>
       id: one('Id of the message'),
       // The form shows JSON on several lines.
       payload: {
-        ...payloadArgument,
-        required: false,
+        ...newPayloadArgument,
         fromForm: (typed) => [isJson(typed) ? compactJson(typed) : typed],
       },
     },

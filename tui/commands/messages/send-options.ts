@@ -37,6 +37,13 @@ export const payloadArgument: Argument<string | undefined> = {
   required: true,
 };
 
+/** The payload of a command that changes a message. Without it, the old payload stays. */
+export const newPayloadArgument: Argument<string | undefined> = {
+  ...payloadArgument,
+  describe: 'New message body, or - to read it from stdin; if omitted, the old one stays',
+  required: false,
+};
+
 export const topicName = new RegExp(limits.topicPattern);
 
 /**

@@ -12,7 +12,7 @@ import { namesOptions } from '../common-options.ts';
 import { confirmFlag } from '../confirm.ts';
 import { flagsOf, readFlags, typedValues } from '../flags-from-option-tables.ts';
 import { messageValues } from '../groups/resend.ts';
-import { payloadArgument, sendOptions } from '../messages/send-options.ts';
+import { newPayloadArgument, payloadArgument, sendOptions } from '../messages/send-options.ts';
 import { readGivenPayload, receiptView } from '../messages/send-payloads.ts';
 import {
   flag,
@@ -217,7 +217,7 @@ export const update = defineCommand({
   summary: 'Change the times or the message of a schedule',
   details:
     "--cron and --every replace each other. An empty value removes an option of the message: --key ''.",
-  arguments: { ...named, payload: { ...payloadArgument, required: false } },
+  arguments: { ...named, payload: newPayloadArgument },
   options: {
     ...clearable(timingFlags),
     ...clearable(messageFlags),

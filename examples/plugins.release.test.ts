@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { createSocket } from 'node:dgram';
-import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -16,6 +16,39 @@ import { LogStore } from './custom-store/custom-store.ts';
 import { testPlugins } from './test/plugin-scenarios.ts';
 
 testPlugins('examples', { fileOf: (name) => join('examples', name, `${name}.ts`), LogStore });
+
+test('the example listener needs --insecure for another address than 127.0.0.1', () =>
+  withTemporaryDirectory(async (directory) => {
+    const settings = testNodeSettings(directory, {
+      plugins: ['examples/custom-listener/custom-listener.ts'],
+      listen: ['http://127.0.0.1:0', 'lines://127.0.0.2:0'],
+    });
+    const refusal = await startNode(settings).then((node) => node.close(), String);
+    assert.match(String(refusal), 'has no TLS');
+
+    await (await startNode({ ...settings, insecure: true })).close();
+  }));
+
+test('the example store hides its file, and tells a damaged length from a torn write', () =>
+  withTemporaryDirectory(async (directory) => {
+    const openAndClose = async () => {
+      const store = new LogStore(directory);
+      return (await store.open().finally(() => store.close())).bootSequence;
+    };
+    await openAndClose();
+    await openAndClose();
+    const file = join(directory, 'changes.log');
+    const log = readFileSync(file);
+    assert.is(statSync(file).mode & 0o777, 0o600);
+
+    writeFileSync(file, log.subarray(0, -1));
+    assert.is(await openAndClose(), 2);
+
+    log[3] = 1; // The highest byte of the first length.
+    writeFileSync(file, log);
+    assert.is(await openAndClose().catch(({ code }) => code), 'corrupt');
+    assert.equal(readFileSync(file), log);
+  }));
 
 const guide = readFileSync('docs/plugins.md', 'utf8');
 const [udpListener, storeTest] = guide.match(/(?<=```js\n).*?(?=```)/gs)!;

@@ -80,6 +80,11 @@ async function serve(socket: Socket, { logIn }: PluginContext): Promise<void> {
 }
 
 async function listen(url: URL, context: PluginContext): Promise<OpenListener> {
+  // The protocol has no TLS, so anybody on the network could read its passwords.
+  if (!context.insecure && !['127.0.0.1', 'localhost'].includes(url.hostname)) {
+    throw new Error('lines:// has no TLS. Listen on 127.0.0.1, or add --insecure.');
+  }
+
   const sockets = new Set<Socket>();
   const server = createServer((socket) => {
     sockets.add(socket.on('error', () => {}).on('close', () => sockets.delete(socket)));

@@ -60,9 +60,14 @@ export class LogStore implements StorageAdapter {
       if (this.#file !== undefined) {
         throw new StorageError('invalid', 'the store is already open');
       }
-      await mkdir(this.#folder, { recursive: true });
+      await mkdir(this.#folder, { recursive: true, mode: 0o700 });
       this.#lock = await lock(this.#folder);
-      this.#file = await open(join(this.#folder, 'changes.log'), 'a+');
+      // The file has the node's keys and password hashes.
+      this.#file = await open(join(this.#folder, 'changes.log'), 'a+', 0o600);
+      // A new file survives a power cut only if its directory is synced too.
+      await using directory = await open(this.#folder);
+      await directory.sync();
+
       await this.#replay(await this.#file.readFile());
       const { bootSequence, boots, storageId } = this.#identity;
       const identity = {
@@ -161,11 +166,12 @@ export class LogStore implements StorageAdapter {
     while (this.#bytes + headBytes <= log.length) {
       const from = this.#bytes + headBytes;
       const until = from + log.readUInt32LE(this.#bytes);
-      if (until > log.length) {
+      // A whole entry that seems cut short has a damaged length. Confirmed entries may follow it.
+      if (until > log.length && !beginsWithEntry(log.subarray(from))) {
         break;
       }
       const bytes = log.subarray(from, until);
-      if (crc32(bytes) !== log.readUInt32LE(this.#bytes + 4)) {
+      if (until > log.length || crc32(bytes) !== log.readUInt32LE(this.#bytes + 4)) {
         throw new StorageError(
           'corrupt',
           `${this.#folder} is damaged at byte ${from} of changes.log`,
@@ -212,6 +218,14 @@ function frame(entry: Entry): Buffer {
   head.writeUInt32LE(bytes.length, 0);
   head.writeUInt32LE(crc32(bytes), 4);
   return Buffer.concat([head, bytes]);
+}
+
+function beginsWithEntry(bytes: Buffer): boolean {
+  try {
+    return Array.isArray(deserialize(bytes));
+  } catch {
+    return false;
+  }
 }
 
 type Lock = { close(): unknown };

@@ -123,7 +123,7 @@ async function follow(): Promise<void> {
         text
           .slice(0, end)
           .split('\n')
-          .map((line) => line.split(/: (.*)/) as [string, string]),
+          .map((line) => line.split(/: (.*)/s) as [string, string]),
       );
       text = text.slice(end + 2);
       if (fields.get('event') === 'end') {

@@ -14,6 +14,7 @@ import { withFailureRig } from '../test/failure-rig.ts';
 import { leaseMs, onQueue, runWorkerFailures } from '../test/worker-failures.ts';
 
 const WAREHOUSE_SECRET = `whsec_${'A'.repeat(32)}`;
+const shopFile = fileURLToPath(new URL('shop.js', import.meta.url));
 
 /**
  * Plays the bank, the mail service and the warehouse. The bank declines 13, and responds when
@@ -23,6 +24,7 @@ async function startServices() {
   const services = {
     calls: [] as string[],
     gate: Promise.resolve(),
+    isDown: false,
     url: '',
     [Symbol.dispose]: () => server.close(),
   };
@@ -33,9 +35,9 @@ async function startServices() {
       await services.gate;
       await once(AbortSignal.timeout(Number(ms)), 'abort');
     }
-    response
-      .writeHead(request.url === '/bank' && amount === 13 ? 402 : 204, { connection: 'close' })
-      .end();
+    const bankStatus = amount === 13 ? 402 : 204;
+    const status = request.url === '/bank' ? bankStatus : 204;
+    response.writeHead(services.isDown ? 503 : status, { connection: 'close' }).end();
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   services.url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
@@ -54,7 +56,7 @@ test('the shop runs each job once, through a deploy of its worker and a restart 
   };
   const startWorker = (own = {}) =>
     workers.adopt(
-      spawn(process.execPath, [fileURLToPath(new URL('shop.js', import.meta.url))], {
+      spawn(process.execPath, [shopFile], {
         env: { ...env, ...own },
         stdio: 'ignore',
       }),
@@ -118,6 +120,29 @@ test('the shop runs each job once, through a deploy of its worker and a restart 
     '/warehouse 1',
     '/warehouse 2',
   ]);
+});
+
+test('an outage of the bank declines no payment', async () => {
+  await using broker = await startTestBroker();
+  using services = await startServices();
+  services.isDown = true;
+  await broker.client.queues.create({ name: 'orders' });
+  await broker.client.queue('orders').send({ payload: { id: 1, account: 'ana', amount: 10 } });
+
+  const env = { ...process.env, ...broker.env, SERVICES_URL: services.url, WAREHOUSE_SECRET };
+  using _shop = spawn(process.execPath, [shopFile], { env, stdio: 'ignore' });
+  await waitUntil('the bank is called', () => services.calls.length > 0);
+  await waitUntil('the bank is called more often than the default allows', async () => {
+    await broker.client.queue('payments').retry();
+    return services.calls.filter((call) => call === '/bank 1').length > 5;
+  });
+  services.isDown = false;
+  await waitUntil('the payment succeeds', async () => {
+    await broker.client.queue('payments').retry();
+    return services.calls.includes('/mail 1 Thank you');
+  });
+
+  assert.not(services.calls.includes('/mail 1 Your payment failed'));
 });
 
 test('the shop survives failures', () =>

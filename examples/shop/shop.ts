@@ -63,7 +63,8 @@ const chasqui = await connect();
 await chasqui.definitions.apply({
   queues: [
     { name: 'orders' },
-    { name: 'payments', ordered: 'key', deadTo: 'unpaid' },
+    // A dead payment counts as declined, so an outage of the bank must not use up its attempts.
+    { name: 'payments', ordered: 'key', deadTo: 'unpaid', maxAttempts: 1_000 },
     { name: 'unpaid' },
     { name: 'mails', rate: '5/s' },
     { name: 'reports' },

@@ -63,7 +63,7 @@ test('a definitions file may use one anchor often, but anchors in anchors cannot
       (_, n) => `a${n + 1}: &a${n + 1} [${Array(9).fill(`*a${n}`)}]\n`,
     );
     const { err } = await run('defs diff -', { stdin: `a0: &a0 [x]\n${levels.join('')}` });
-    assert.match(err, 'An anchor is used more than 100000 times');
+    assert.match(err, 'The aliases stand for more than 64');
   }));
 
 test('a program gets a key with NUL', () =>

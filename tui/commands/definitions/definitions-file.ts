@@ -1,16 +1,6 @@
 // Reads and writes a definitions file, YAML or JSON, and finds the line of a mistake in it.
 
-import {
-  Document,
-  isMap,
-  isNode,
-  isScalar,
-  isSeq,
-  LineCounter,
-  parseDocument,
-  visit,
-  type YAMLError,
-} from 'yaml';
+import { Document, visit } from 'yaml';
 import { escapeForTerminal } from '../../../proto/shared/text/json/escape-for-terminal.ts';
 import { fileTextOf, lineMatching } from '../../../proto/shared/text/text-file.ts';
 import type { DefinitionSet, Issue } from '../../client/client.ts';
@@ -22,16 +12,11 @@ import { readAtMost, readFile } from '../parse/read-payload.ts';
 import { type DefinitionsConverter, invalidFileError, type SkippedItem } from './converter-base.ts';
 import { fromMosquitto } from './mosquitto.ts';
 import { type MosquittoFiles, readMosquittoFiles } from './mosquitto-files.ts';
+import { parseYaml } from './parse-yaml.ts';
 import { fromRabbitMq, isRabbitMq } from './rabbitmq.ts';
 
 const fileBytesMax = 16 * 1024 * 1024;
 const mistakesShownMax = 20;
-/**
- * The most uses of one anchor. Uses inside other anchors multiply, so a small file cannot grow
- * without limit.
- */
-const aliasesMax = 100_000;
-const starHint = 'A value that begins with * needs quotes.';
 
 export interface DefinitionsFile {
   readonly definitions: DefinitionSet;
@@ -92,7 +77,7 @@ function definitionsOf(
   context: CommandContext,
   mosquitto?: DefinitionsConverter,
 ): DefinitionsFile {
-  const parsed = mosquitto ? undefined : parse(name, text);
+  const parsed = mosquitto ? undefined : parseYaml(name, text);
   const value = parsed?.value;
   const inFile = (path: string) => (parsed ? `${name}:${parsed.lineOf(path)}` : path);
   const converted = isRabbitMq(value) ? fromRabbitMq(value) : mosquitto;
@@ -189,78 +174,4 @@ async function readText(name: string, stream: AsyncIterable<Buffer | string>): P
   } catch (error) {
     throw invalidFileError(name, `${(error as Error).message}.`);
   }
-}
-
-/** Parses YAML, of which JSON is a subset. */
-function parse(name: string, text: string) {
-  const lineCounter = new LineCounter();
-  const document = parseDocument(text, {
-    lineCounter,
-    merge: true,
-    prettyErrors: false,
-    logLevel: 'error',
-  });
-  const lineAt = (offset: number) => Math.max(1, lineCounter.linePos(offset).line);
-  const [error] = [...document.errors, ...document.warnings];
-  if (error !== undefined) {
-    const line = lineAt(error.pos[0]);
-    throw invalidFileError(`${name}:${line}`, syntaxCause(error, text.split('\n', line).at(-1)!));
-  }
-  if (document.contents === null) {
-    throw invalidFileError(name, 'The file is empty. `chasqui defs export` writes one.');
-  }
-  try {
-    const value: unknown = document.toJS({ maxAliasCount: aliasesMax });
-    return { value, lineOf: (path: string) => lineAt(offsetOf(document, path)) };
-  } catch (error) {
-    if ((error as Error).message.startsWith('Excessive alias')) {
-      throw invalidFileError(
-        name,
-        `An anchor is used more than ${aliasesMax} times, also through other anchors. Split the file.`,
-      );
-    }
-    const alias = /: (\S+)$/.exec((error as Error).message)?.[1];
-    const cause = `${(error as Error).message}. ${starHint}`;
-    throw invalidFileError(`${name}:${lineAt(Math.max(0, text.indexOf(`*${alias}`)))}`, cause);
-  }
-}
-
-/** Explains a syntax error in `line`. The parser's own words would hide the usual causes. */
-function syntaxCause({ code, message }: YAMLError, line: string): string {
-  if (code === 'MULTIPLE_DOCS') {
-    return 'A second document begins here. Put all definitions into one.';
-  }
-  if (/^\s*```/.test(line)) {
-    return 'Remove the ``` lines of Markdown.';
-  }
-  if (/^\s*\/[/*]/.test(line)) {
-    return 'A comment begins with #.';
-  }
-  if (message.includes('flow-map-start') && line.includes('${')) {
-    return 'Inside { } or [ ], a value with a variable needs quotes.';
-  }
-  if (code === 'MULTILINE_IMPLICIT_KEY') {
-    return 'A colon and a space are missing, or the indentation is wrong.';
-  }
-  return `${message}.${code === 'BAD_ALIAS' ? ` ${starHint}` : ''}`;
-}
-
-/**
- * The offset in the text of the value at a JSON pointer, or of its nearest ancestor. A field begins
- * at its name.
- */
-function offsetOf(document: Document, path: string): number {
-  let node: unknown = document.contents;
-  let offset = document.contents?.range?.[0] ?? 0;
-  for (const step of path.split('/').slice(1)) {
-    const pair = isMap(node)
-      ? node.items.find(({ key }) => isScalar(key) && String(key.value) === step)
-      : undefined;
-    node = isSeq(node) ? node.items[Number(step)] : pair?.value;
-    const start = pair?.key ?? node;
-    if (isNode(start)) {
-      offset = start.range?.[0] ?? offset;
-    }
-  }
-  return offset;
 }

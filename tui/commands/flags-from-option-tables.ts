@@ -180,6 +180,13 @@ function readSecretFile(file: string): string {
 /** Parses secret headers, each as `name: value` or `name=value`. An error never repeats them. */
 function readSecretHeaders(typed: readonly string[]): Record<string, string> | undefined {
   const texts = typed.map((one) => (one.startsWith('@') ? readSecretFile(one.slice(1)) : one));
+  // An unset variable of the shell must not remove the headers.
+  if (texts.some((text) => text.trim() === '')) {
+    throw new CommandError(
+      'usage',
+      'A webhook header is empty. To remove all headers, write none.',
+    );
+  }
   const lines = texts.flatMap((text) => (text === 'none' ? [] : (text.match(/\S.*/g) ?? [])));
   const headers = Object.fromEntries(
     lines.map((line) => /^(.+?)\s*[:=]\s*(.*?)\s*$/.exec(line)?.slice(1) ?? []),

@@ -17,7 +17,7 @@ import { sendBatch } from '../messages/send-lines.ts';
 import { newPayloadArgument, parseAddress } from '../messages/send-options.ts';
 import { flag, one } from '../option.ts';
 import { outgoingPayload } from '../parse/outgoing-payload.ts';
-import { readPayload } from '../parse/read-payload.ts';
+import { readPayload, refuseEmptyInput } from '../parse/read-payload.ts';
 import { describeError } from '../print/describe-error.ts';
 import { text } from '../print/output-view.ts';
 import type { RefusedItem } from '../print/report-error.ts';
@@ -139,6 +139,7 @@ export const resend = (kind: GroupKind) =>
       await requirePermission(needsPermission(kind, 'deleteMessage')(args), context);
       // A payload on stdin may take long, so the original is read afterwards.
       const typed = await typedPayload(args.payload, context);
+      refuseEmptyInput(typed, args.payload);
       const original = await originalOf(kind, args, options.waiting, context);
       const { message: letter, queued } = original;
       const type = (options.contentType ?? letter.contentType) || undefined;

@@ -3,6 +3,7 @@ import { messageOptions } from '../../../proto/options.ts';
 import { isJsonContent } from '../../../proto/shared/text/json/json-scan.ts';
 import { exactFileTextOf } from '../../../proto/shared/text/text-file.ts';
 import type { Receipt, Refused } from '../../client/client.ts';
+import { payloadBytes } from '../../client/internal.ts';
 import { durationText } from '../../text/number-text.ts';
 import type { CommandContext } from '../command.ts';
 import { usageError } from '../command-error.ts';
@@ -14,7 +15,7 @@ import {
   type OutgoingPayload,
   outgoingPayload,
 } from '../parse/outgoing-payload.ts';
-import { type PayloadSource, readPayload } from '../parse/read-payload.ts';
+import { type PayloadSource, readPayload, refuseEmptyInput } from '../parse/read-payload.ts';
 import { type TextView, text as textView } from '../print/output-view.ts';
 import { type SharedFields, sendBatch, sendLines } from './send-lines.ts';
 import { sendMessageFile } from './send-message-file.ts';
@@ -77,11 +78,11 @@ export async function* sendPayloads(
     });
     return;
   }
-  yield* await sendBatch(
-    context,
-    [{ ...fields, ...(await readGivenPayload(context, argument, options)) }],
-    idempotencyKey,
-  );
+  const payload = await readGivenPayload(context, argument, options);
+  if ('retain' in target) {
+    refuseEmptyInput(payloadBytes(payload), argument);
+  }
+  yield* await sendBatch(context, [{ ...fields, ...payload }], idempotencyKey);
 }
 
 /**

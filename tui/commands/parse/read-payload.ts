@@ -25,6 +25,19 @@ export function readPayload(source: PayloadSource): Promise<Buffer> {
 }
 
 /**
+ * Refuses an empty file or stdin for a payload that replaces another. The program that should have
+ * written it has probably failed.
+ */
+export function refuseEmptyInput(
+  payload: Uint8Array | undefined,
+  argument: string | undefined,
+): void {
+  if (payload?.length === 0 && argument !== '') {
+    throw usageError("The file or stdin is empty. For an empty payload, give '' as the argument.");
+  }
+}
+
+/**
  * Reads a stream to its end. Throws the error of `tooLarge` as soon as it has more than `bytesMax`.
  */
 export async function readAtMost(

@@ -40,7 +40,6 @@ export const quotaSettings = {
     type: 'choice',
     choices: ['refuse', 'wait'],
     needs: ['maxBytes'],
-    keptIfAbsent: true,
     everyday: true,
     label: 'MQTT 5 when full',
     summary: 'Return 0x97, or delay the ack',

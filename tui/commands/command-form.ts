@@ -97,7 +97,7 @@ export class CommandForm {
     this.name = command.name;
     this.summary = command.summary;
     this.lossAnswer = command.lossAnswer;
-    this.destroys = 'yes' in command.options && !command.deletesNothing;
+    this.destroys = 'yes' in command.options && !command.deletesNothing && !command.lossAnswer;
     const inputs = Object.entries({ ...command.arguments, ...command.options }).filter(
       ([, one]) => !one.shellOnly,
     );

@@ -31,6 +31,11 @@ export async function confirm(
   if (command.needs) {
     await requirePermission(command.needs(args), context);
   }
+  await requireYes(question, context);
+}
+
+/** Asks a question in the terminal. @throws CommandError `not_confirmed` unless the user agrees */
+export async function requireYes(question: string, context: CommandContext): Promise<void> {
   const answer = await context.shell.ask(`${safeText(question)} [y/N] `, context.signal);
   if (!/^y(es)?$/i.test(answer?.trim() ?? '')) {
     throw new CommandError('not_confirmed', 'Nothing was changed.');

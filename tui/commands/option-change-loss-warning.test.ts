@@ -1,42 +1,80 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { connect } from '../client/client.ts';
-import { withCommands } from './test/with-commands.ts';
+import { type CommandRig, withCommands } from './test/with-commands.ts';
 
 const warning = 'This change deletes 1 message of the queue orders.';
+const answering = (answer: string) => ({
+  terminal: { stdin: true, stderr: true },
+  answers: [answer],
+});
 
-test('an update goes ahead, and warns only if it deletes messages', () =>
-  withCommands(async ({ run }) => {
-    await run('queue create orders');
-    await run('queue send orders 1');
-    assert.is((await run('queue update orders --ttl 1d')).err, '');
+async function givenMessages({ run }: CommandRig): Promise<void> {
+  await run('queue create orders --ttl 1d');
+  await run('queue send orders 1');
+  await run('topic create shop');
+  await run('sub create all shop/# --max-length 5');
+  await run('topic publish shop 1');
+  await run('topic publish shop 2');
+}
 
-    const { exitCode, err, rows } = await run('queue update orders --ttl 2s --json');
-    assert.equal([exitCode, err, rows[0].options.ttlMs], [0, `Warning: ${warning}\n`, 2_000]);
+test('a command that would delete messages changes nothing until the user agrees', () =>
+  withCommands(async (rig) => {
+    const { run } = rig;
+    await givenMessages(rig);
+    const optionsOf = async (name: string) =>
+      (await run(name.replace(' ', ' info '))).rows[0].options;
+    const changes = [
+      ['queue orders', 'queue update orders --ttl 2s'],
+      ['sub all', 'sub update all --max-length 1'],
+      ['sub all', 'sub create all shop/# --max-length 1'],
+      ['topic shop', 'topic update shop --retention 1m'],
+    ] as const;
+    for (const [name, command] of changes) {
+      const before = await optionsOf(name);
+      const { exitCode, err } = await run(command);
+      assert.is(exitCode, 2, command);
+      assert.match(err, /This change deletes \d message.*add --yes/);
+      assert.is((await run(command, answering('n'))).exitCode, 2, command);
+      assert.equal(await optionsOf(name), before, command);
+    }
+
+    assert.is((await run(changes[0][1], answering('y'))).rows[0].options.ttlMs, 2_000);
+    for (const [, command] of changes.slice(2)) {
+      const { exitCode, err } = await run(`${command} --yes`);
+      assert.equal([exitCode, err.startsWith('Warning: This change deletes')], [0, true], err);
+    }
   }));
 
-test('sub create warns if the options that it gives an existing subscription delete messages', () =>
-  withCommands(async ({ run }) => {
-    await run('topic create shop');
-    assert.is((await run('sub create all shop/# --max-length 5')).err, '');
-    await run('topic publish shop 1');
-    await run('topic publish shop 2');
-    assert.match((await run('sub create all shop/# --max-length 1')).err, 'deletes 1 message');
+test('a change that deletes nothing needs no consent', () =>
+  withCommands(async (rig) => {
+    await givenMessages(rig);
+    for (const command of [
+      'queue update orders --ttl 1h',
+      'queue update orders --ttl 1m --expired-to dead',
+      'sub update all --max-length 2',
+      'sub create new shop/# --ttl 2s',
+      'topic update shop --retention 1d',
+    ]) {
+      const { exitCode, err } = await rig.run(command);
+      assert.equal([exitCode, err], [0, ''], command);
+    }
   }));
 
-test('a dry run shows the messages that definitions would delete, and apply warns of them', () =>
-  withCommands(async ({ run }) => {
-    const definitions = { queues: [{ name: 'orders', ttlMs: 2_000 }] };
-    await run('queue create orders --ttl 1d');
-    await run('queue send orders 1');
-    const shell = { stdin: JSON.stringify(definitions), terminal: { stdout: true } };
-    assert.match((await run('defs apply - --dry-run', shell)).out, `warning: ${warning}`);
+test('a file that would delete messages is applied only with --yes, and a dry run shows them', () =>
+  withCommands(async (rig) => {
+    const { run } = rig;
+    await givenMessages(rig);
+    const stdin = 'queues: [{ name: new }, { name: orders, ttlMs: 2s }]';
+    const { out } = await run('defs apply - --dry-run', { stdin, terminal: { stdout: true } });
+    assert.match(out, `warning: ${warning}`);
 
-    await using client = await connect({ context: 'ana' });
-    const warnings: string[] = [];
-    await client.definitions.apply(definitions, { onWarning: (text) => void warnings.push(text) });
-    assert.equal(warnings, [warning]);
-    assert.is((await client.queues.info('orders')).options.ttlMs, 2_000);
+    const refused = await run('defs apply -', { stdin });
+    assert.equal([refused.exitCode, refused.err.includes(warning)], [2, true]);
+    assert.is((await run('queue info new')).exitCode, 4);
+    assert.is((await run('queue info orders')).rows[0].options.ttlMs, 86_400_000);
+
+    const { err } = await run('defs apply - --yes', { stdin });
+    assert.is(err, `Warning: ${warning}\n1 created, 1 updated.\n`);
   }));
 
 test.run();

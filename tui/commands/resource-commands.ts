@@ -7,8 +7,8 @@ import {
   listSearchHelp,
   topicSorts,
 } from '../../proto/shared/text/search/list-sort-and-filter.ts';
-import type { CallOptions, Chasqui, UpdatePreview } from '../client/client.ts';
-import { refuseForeign, retryIfResponseLost } from '../client/internal.ts';
+import type { CallOptions, Chasqui, CreateOptions } from '../client/client.ts';
+import { deletionWarning, type Previewable, retryIfResponseLost } from '../client/internal.ts';
 import { hasErrorCode } from '../operations/has-error-code.ts';
 import { omitUndefined } from '../operations/omit-undefined.ts';
 import { paginate } from '../operations/paginate.ts';
@@ -30,7 +30,7 @@ import {
   one,
   text as textOption,
 } from './option.ts';
-import { lossAnswer, lossQuestion, warnOfLoss } from './option-change-loss-warning.ts';
+import { confirmLoss, lossAnswer, lossFlag, lossQuestion } from './option-change-loss-warning.ts';
 import { withHiddenCount } from './print/forbidden-row-count.ts';
 import { type TableView, text } from './print/output-view.ts';
 import { withClusterStatus } from './print/placement-rows.ts';
@@ -65,14 +65,13 @@ export interface ResourceKind<View extends Resource = Resource> {
   completed?(view: View, context: CommandContext): Promise<View>;
   readonly rm: Variant;
   readonly update: Variant & { readonly table: OptionTable };
-  calls(client: Chasqui): {
+  calls(client: Chasqui): Previewable & {
     list(
       query: object,
       call: CallOptions,
     ): Promise<{ readonly cursor?: string | undefined; readonly hidden?: number }>;
     info(name: string, call: CallOptions): Promise<View>;
     update(name: string, patch: object, call: CallOptions): Promise<View>;
-    previewUpdate(name: string, patch: object, call: CallOptions): Promise<UpdatePreview>;
     remove(name: string, call: CallOptions): Promise<void>;
   };
   /**
@@ -112,7 +111,7 @@ const nameArgument = ({ noun, argument }: ResourceKind) => ({
 });
 const nameIn = (args: NamedValues): string => (args.topic ?? args.name) as string;
 
-export const ifNotExistsFlag = flag('Succeed if it already exists, whatever its options', {
+export const ifNotExistsFlag = flag('Succeed if it already exists with the given options', {
   shellOnly: true,
 });
 export const ifExistsFlag = flag('Succeed if it does not exist', { shellOnly: true });
@@ -129,6 +128,29 @@ export const needsPermission =
   ({ word }: ResourceKind, action: AccessAction) =>
   (args: NamedValues): RequiredPermission => ({ action, kind: word, name: nameIn(args) });
 
+/**
+ * Runs the SDK's `create`, and says whether the resource is new. With `ifNotExists`, the SDK
+ * compares the options of an existing one.
+ */
+export async function createResource<View>(
+  word: 'queue' | 'topic' | 'schedule',
+  ifNotExists: boolean,
+  create: (options: CreateOptions) => Promise<View>,
+): Promise<View & { readonly created: boolean }> {
+  const createNew = () => create({});
+  try {
+    return {
+      ...(await (ifNotExists ? retryIfResponseLost(createNew) : createNew())),
+      created: true,
+    };
+  } catch (error) {
+    if (!ifNotExists || !hasErrorCode(error, `${word}_exists`)) {
+      throw error;
+    }
+    return { ...(await create({ ifNotExists })), created: false };
+  }
+}
+
 export const create = ({ word, Word, create: { table, examples } }: ResourceKind & CreatableKind) =>
   defineCommand({
     name: `${word} create`,
@@ -143,20 +165,11 @@ export const create = ({ word, Word, create: { table, examples } }: ResourceKind
           `${Word} ${name} ${created ? 'created' : 'exists already'}.`,
       ),
     async run({ args, options, context: { client, call } }) {
-      const name = args[word]!;
       const calls = (await client())[`${word}s`];
-      const create = async () => calls.create({ name, ...readFlags(table, options) }, call);
-      try {
-        return {
-          ...(await (options.ifNotExists ? retryIfResponseLost(create) : create())),
-          created: true,
-        };
-      } catch (error) {
-        if (!options.ifNotExists || !hasErrorCode(error, `${word}_exists`)) {
-          throw error;
-        }
-        return { ...refuseForeign(word, await calls.info(name, call)), created: false };
-      }
+      const wanted = { name: args[word]!, ...readFlags(table, options) };
+      return createResource<Resource>(word, options.ifNotExists, (more) =>
+        calls.create(wanted, { ...call, ...more }),
+      );
     },
   });
 
@@ -216,14 +229,15 @@ export const update = (kind: ResourceKind) =>
     name: `${kind.noun} update`,
     summary: `Change options of a ${kind.word}`,
     arguments: nameArgument(kind),
-    options: flagsForUpdate(kind.update.table, kind.update.options),
+    options: { ...flagsForUpdate(kind.update.table, kind.update.options), yes: lossFlag },
     examples: kind.update.examples ?? [`chasqui ${kind.noun} update ${kind.example} --lease 2m`],
     client: true,
     needs: needsPermission(kind, 'alter'),
     lossAnswer,
     async question({ args, options, context: { client, call } }) {
       const patch = readFlags(kind.update.table, options);
-      return lossQuestion(kind.calls(await client()).previewUpdate(nameIn(args), patch, call));
+      const calls = kind.calls(await client());
+      return lossQuestion(await deletionWarning(calls, nameIn(args), patch, call));
     },
     async current(args, { client, call }) {
       const { options } = await kind.calls(await client()).info(nameIn(args), call);
@@ -248,8 +262,11 @@ export const update = (kind: ResourceKind) =>
       }
 
       const calls = kind.calls(await context.client());
-      const preview = () => calls.previewUpdate(nameIn(args), patch, context.call);
-      return warnOfLoss(context, preview, () => calls.update(nameIn(args), patch, context.call));
+      const name = nameIn(args);
+      await confirmLoss(context, options.yes, () =>
+        deletionWarning(calls, name, patch, context.call),
+      );
+      return calls.update(name, patch, context.call);
     },
   });
 

@@ -255,7 +255,10 @@ test('contexts are added, listed, used and forgotten, and their tokens are never
       { name: 'test', nodes: [url, nowhere], added: true },
     ]);
     assert.is((await run(`context add test ${url}`)).exitCode, 6);
-    assert.is(succeeded(await run(`context add test ${url} --if-not-exists`)).rows[0].added, false);
+    assert.is(
+      succeeded(await run(`context add test ${nowhere} ${url} --if-not-exists`)).rows[0].added,
+      false,
+    );
     for (const wrong of [
       ['context', 'add', '../x', url],
       ['context', 'add', 'x', 'localhost'],

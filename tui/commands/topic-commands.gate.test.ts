@@ -234,7 +234,7 @@ test('a subscription is listed, shown, changed and cancelled; its filter stays w
     );
     assert.is((await run('sub create eu orders/#')).exitCode, 6);
     assert.is(
-      succeeded(await run('sub create eu orders/# --if-not-exists')).rows[0].filter,
+      succeeded(await run('sub create eu orders/eu/# --if-not-exists')).rows[0].filter,
       'orders/eu/#',
     );
     assert.equal(

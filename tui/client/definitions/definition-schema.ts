@@ -55,7 +55,10 @@ export interface GrantDefinition {
   readonly owner?: string;
 }
 
-/** The users, resources and grants of a broker. An omitted option has its default. */
+/**
+ * The users, resources and grants of a broker. An omitted option has its default, but an omitted
+ * `private`, `shared`, `disabled` or quota stays as it is.
+ */
 export interface DefinitionSet {
   readonly users?: readonly UserDefinition[];
   readonly topics?: readonly TopicDefinition[];
@@ -137,8 +140,8 @@ export const fieldsOf: Readonly<Record<DefinitionKind, DefinitionFields>> = {
   user: {
     name: { ...userName, ...inName },
     admin: flag,
-    disabled: flag,
-    ...quotaSettings,
+    disabled: { ...flag, keptIfAbsent: true },
+    ...mapOptions(quotaSettings, (spec): DefinitionField => ({ ...spec, keptIfAbsent: true })),
     passwordHash: {
       ...text(mosquittoHashPattern, mosquittoHashRule),
       secret: true,
@@ -230,17 +233,17 @@ export const isInEffect = ({ needs }: DefinitionField, item: DefinitionItem): bo
   needs?.some((other) => item[other]) ?? true;
 
 /**
- * Copies the known fields of a definition that differ from their defaults and have an effect. A
- * closed broker needs `private` too.
+ * Copies the known fields of a definition that have an effect, and either differ from their defaults
+ * or are named in `explicit`.
  */
 export function withoutDefaults(
   kind: DefinitionKind,
   item: DefinitionItem,
-  isClosed = false,
+  explicit: readonly string[],
 ): DefinitionItem {
   const isSet = ([name, field]: [string, DefinitionField]) =>
     item[name] !== undefined &&
-    (item[name] !== unsetValue(field) || (isClosed && name === 'private')) &&
+    (item[name] !== unsetValue(field) || explicit.includes(name)) &&
     isInEffect(field, item);
   return Object.fromEntries(
     entriesOf(kind)
@@ -248,6 +251,18 @@ export function withoutDefaults(
       .map(([name]) => [name, item[name]]),
   );
 }
+
+/**
+ * A definition as an export has it. It names the defaults that an omission would not restore on
+ * another broker. Without its URL, a webhook's other options have no effect, so all are omitted.
+ */
+export const exportedItem = (kind: DefinitionKind, item: DefinitionItem): DefinitionItem =>
+  withoutDefaults(kind, { ...item, webhook: undefined }, [
+    'disabled',
+    // Each of the two turns the other off.
+    ...(item.private || item.shared ? [] : ['private', 'shared']),
+    ...(item.ordered === 'key' ? ['maxAttempts'] : []),
+  ]);
 
 /**
  * Normalizes a filter as a node does: `+` becomes `*`, and adjacent wildcards are sorted and keep

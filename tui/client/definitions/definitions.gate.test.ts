@@ -15,9 +15,23 @@ const lines = (changes: readonly Change[]) =>
   );
 
 const shop = {
-  users: [{ name: 'admin', admin: true }, { name: 'ana' }, { name: 'leo', disabled: true }],
+  users: [
+    { name: 'admin', admin: true, disabled: false },
+    { name: 'ana', disabled: false },
+    { name: 'leo', disabled: true },
+  ],
   topics: [{ name: 'shop', owner: 'admin', partitions: 2, private: true }],
-  queues: [{ name: 'shop', owner: 'leo', leaseMs: 5_000, ordered: 'key' }],
+  queues: [
+    {
+      name: 'shop',
+      owner: 'leo',
+      leaseMs: 5_000,
+      maxAttempts: 5,
+      private: false,
+      shared: false,
+      ordered: 'key',
+    },
+  ],
   subscriptions: [{ name: 'eu', owner: 'ana', filter: 'shop/*/#', private: true }],
   schedules: [
     {
@@ -195,7 +209,7 @@ test('one difference that cannot be applied stops all others', () =>
       [
         '/users/0 You cannot demote or disable yourself',
         '/users/1 The name me is reserved',
-        '/topics/0 partitions and private cannot be changed',
+        '/topics/0 partitions cannot be changed',
         '/queues/1 ordered cannot be changed',
         '/queues/2 The new owner leo is disabled',
         '/queues/3 There is no user eve',

@@ -3,22 +3,18 @@ import { ignoreErrorCode } from '../resources/create-if-not-exists.ts';
 import { printRejection } from '../safe-callbacks.ts';
 import { retryIfResponseLost } from '../transport/retry-lost-response.ts';
 import type { CallOptions } from '../transport/transport.ts';
-import {
-  callOptions,
-  knownOptions,
-  type MethodUsage,
-  refuseUnknownOptions,
-} from '../unknown-option-checks.ts';
+import { refuseUnknownOptions } from '../unknown-option-checks.ts';
 import { checkDefinitions } from './check-definitions.ts';
 import { type DefinitionClients, definitionCrudCalls } from './definition-crud-calls.ts';
 import {
   type DefinitionSet,
+  exportedItem,
   isSameUser,
   keyOf,
   kinds,
   needsAdmin,
-  withoutDefaults,
 } from './definition-schema.ts';
+import { warningOf, withoutDeletions } from './deleting-changes.ts';
 import {
   type BrokerState,
   type Change,
@@ -35,8 +31,14 @@ export interface PlanOptions extends CallOptions {
    */
   readonly prune?: boolean | undefined;
   /**
+   * Also changes the options that delete stored messages, such as a shorter `ttlMs`. Otherwise they
+   * stay, and the result lists them in a change with the action `keep`.
+   */
+  readonly deleteMessages?: boolean | undefined;
+  /**
    * Called with a warning for each existing schedule whose cron expression is ambiguous, and by
-   * `apply` for each change that deletes messages. Default: `console.warn`.
+   * `apply` for each change that deletes messages, or is left out because it would. Default:
+   * `console.warn`.
    */
   readonly onWarning?: ((text: string) => void) | undefined;
 }
@@ -46,13 +48,8 @@ export interface ExportOptions extends CallOptions {
   readonly onWarning?: ((text: string) => void) | undefined;
 }
 
-const planOptions = { prune: true, onWarning: true } as const;
-const carryOutUsage: MethodUsage<CallOptions> = {
-  call: 'carryOut(plan, …)',
-  takes: callOptions,
-  // A program may pass the same options that it gave to `plan`.
-  isHarmful: (name) => !Object.hasOwn(planOptions, name),
-};
+/** A program may pass the same options to `plan`, `carryOut` and `apply`. */
+const planOptions = { prune: true, deleteMessages: true, onWarning: true } as const;
 
 /** The maximum number of concurrent changes. */
 const batchMax = 32;
@@ -69,12 +66,12 @@ export class Definitions {
   }
 
   /**
-   * Returns all definitions that you may see, without defaults, secrets and webhooks. Only admins
-   * get users and grants.
+   * Returns all definitions that you may see, without secrets, webhooks and most defaults. Only
+   * admins get users and grants.
    */
   async export(options: ExportOptions = {}): Promise<DefinitionSet> {
     const { onWarning = console.warn, ...call } = options;
-    const { existing, isAdmin, isClosed } = await this.#read(call);
+    const { existing, isAdmin } = await this.#read(call);
     const all = [...existing.values()];
     const needed = new Set(all.flatMap(({ item }) => referencedKeys(item)));
     const exported = all.filter(
@@ -85,12 +82,9 @@ export class Definitions {
       printRejection('onWarning', onWarning(omittedWebhooksText(withWebhook)));
     }
 
-    // Without its URL, a webhook's other options have no effect, so they are omitted too.
     const sections = readableKinds(isAdmin).map((kind) => [
       `${kind}s`,
-      exported
-        .filter((one) => one.kind === kind)
-        .map(({ item }) => withoutDefaults(kind, { ...item, webhook: undefined }, isClosed)),
+      exported.filter((one) => one.kind === kind).map(({ item }) => exportedItem(kind, item)),
     ]);
     return Object.fromEntries(sections);
   }
@@ -100,7 +94,7 @@ export class Definitions {
    * @throws ChasquiError `invalid_request`, with an issue for each mistake in the definitions.
    */
   async plan(wanted: DefinitionSet, options: PlanOptions = {}) {
-    const { prune = false, onWarning = console.warn, ...call } = options;
+    const { prune = false, deleteMessages: _, onWarning = console.warn, ...call } = options;
     if (prune) {
       refuseUnknownOptions(options, 'plan(definitions, …)', planOptions);
     }
@@ -111,10 +105,10 @@ export class Definitions {
     }
     const state = await this.#read(call);
     const plan = planChanges(definitions, state, prune);
+    const retimed = plan.filter(({ fields }) => fields.some(({ field }) => isTiming(field)));
+    const retimedByName = new Map(retimed.map((change) => [change.name, change]));
     for (const { name, cron = '', timezone = '', everyMs } of definitions.schedules ?? []) {
-      const change = plan.find(
-        (one) => one.name === name && one.fields.some(({ field }) => isTiming(field)),
-      );
+      const change = retimedByName.get(name);
       const warning = state.existing.get(keyOf('schedule', { name }))?.item.warning;
       if (change === undefined && warning) {
         printRejection('onWarning', onWarning(String(warning)));
@@ -126,51 +120,25 @@ export class Definitions {
       Object.assign(change, await times.catch(asConflict));
     }
     for (const batch of batchesOf(plan)) {
-      await Promise.all(batch.map((change) => this.#addWarning(change, call)));
+      const warnings = await Promise.all(batch.map((one) => warningOf(this.#api, one, call)));
+      for (const [index, warning] of warnings.entries()) {
+        Object.assign(batch[index]!, warning && { warning });
+      }
     }
     return plan;
   }
 
-  /** Gives an update its `warning`, if the new options delete messages. */
-  async #addWarning(change: Change, options: CallOptions): Promise<void> {
-    const { action, kind, name, fields } = change;
-    if (action !== 'update' || (kind !== 'queue' && kind !== 'subscription' && kind !== 'topic')) {
-      return;
-    }
-
-    const patch = Object.fromEntries(fields.map(({ field, to }) => [field, to]));
-    // If a node refuses the change, the update itself says why.
-    const preview = await this.#api[`${kind}s`]
-      .previewUpdate(name, patch, options)
-      .catch((error: unknown) =>
-        error instanceof ChasquiError ? undefined : Promise.reject(error),
-      );
-    if (preview?.warning) {
-      Object.assign(change, { warning: preview.warning });
-    }
-  }
-
   /**
    * Makes the broker match the definitions, and returns the changes. It is idempotent, even with
-   * concurrent calls.
+   * concurrent calls. Options whose change would delete messages stay: see `deleteMessages`.
    * @throws ChasquiError `invalid_request` for a mistake or a conflict. Nothing is changed then.
    */
   async apply(wanted: DefinitionSet, options: PlanOptions = {}): Promise<Change[]> {
-    // Even without `prune`, a changed option of a queue may delete messages.
     refuseUnknownOptions(options, 'apply(definitions, …)', planOptions);
 
-    const { prune, onWarning = console.warn, ...call } = options;
-    const done: Change[] = [];
-    for await (const change of this.carryOut(
-      await this.plan(wanted, { ...call, prune, onWarning }),
-      call,
-    )) {
-      done.push(change);
-      if (change.warning !== undefined) {
-        printRejection('onWarning', onWarning(change.warning));
-      }
-    }
-    return done.filter(({ action }) => prune || action !== 'keep');
+    const plan = await this.plan(wanted, options);
+    const done = await Array.fromAsync(this.carryOut(plan, options));
+    return done.filter(({ action, reason }) => action !== 'keep' || reason !== undefined);
   }
 
   /**
@@ -181,29 +149,42 @@ export class Definitions {
    */
   async *carryOut(
     plan: readonly Change[],
-    options: CallOptions = {},
+    options: PlanOptions = {},
   ): AsyncGenerator<Change, void, undefined> {
-    const call = knownOptions(options, carryOutUsage);
+    refuseUnknownOptions(options, 'carryOut(plan, …)', planOptions);
+
+    const { prune: _, deleteMessages, onWarning = console.warn, ...call } = options;
     const conflicts = plan.filter(({ action }) => action === 'conflict');
     if (conflicts.length > 0) {
       throw refusal(conflicts.map(({ path = '', reason = '' }) => ({ path, message: reason })));
     }
     const { username } = await this.#api.users.me(call);
-    for (const batch of batchesOf(plan)) {
+    const allowed = deleteMessages === true ? plan : await this.#withoutDeletions(plan, call);
+    for (const batch of batchesOf(allowed)) {
       const outcomes = await Promise.allSettled(
         batch.map((change) => this.#make(change, username, call)),
       );
-      for (const outcome of outcomes) {
-        if (outcome.status === 'fulfilled') {
-          yield outcome.value;
+      for (const { value } of outcomes.filter((outcome) => outcome.status === 'fulfilled')) {
+        const sentence = deletionTextOf(value);
+        if (sentence !== undefined) {
+          printRejection('onWarning', onWarning(sentence));
         }
+        yield value;
       }
-      for (const outcome of outcomes) {
-        if (outcome.status === 'rejected') {
-          throw outcome.reason;
-        }
+      const failed = outcomes.find((outcome) => outcome.status === 'rejected');
+      if (failed !== undefined) {
+        throw failed.reason;
       }
     }
+  }
+
+  async #withoutDeletions(plan: readonly Change[], options: CallOptions): Promise<Change[]> {
+    const changes: Change[] = [];
+    for (const change of plan) {
+      const isSafe = change.warning === undefined;
+      changes.push(...(isSafe ? [change] : await withoutDeletions(this.#api, change, options)));
+    }
+    return changes;
   }
 
   async #make(change: Change, me: string, options: CallOptions): Promise<Change> {
@@ -307,6 +288,10 @@ function omittedWebhooksText(groups: readonly ExistingDefinition[]): string {
   const names = groups.map(({ kind, item }) => `${kind} ${item.name}`).join(', ');
   return `The export omits the webhooks of: ${names}. Applying it keeps them on this broker, but does not create them on another.`;
 }
+
+/** The sentence about the messages that a change deletes, or would have deleted. */
+const deletionTextOf = ({ action, fields, reason, warning }: Change) =>
+  action === 'keep' && fields.length > 0 ? reason : warning;
 
 const isTiming = (field: string) => ['cron', 'timezone', 'everyMs'].includes(field);
 const asConflict = (error: ChasquiError) =>

@@ -34,13 +34,16 @@ export interface FieldChange {
 
 /** One difference between definitions and a broker. */
 export interface Change {
-  /** `keep`: only the broker has it, and it stays. `conflict`: the difference cannot be applied. */
+  /**
+   * `keep`: only the broker has it, and it stays. With `fields`, these options stay because their
+   * change would delete messages. `conflict`: the difference cannot be applied.
+   */
   readonly action: 'create' | 'update' | 'delete' | 'keep' | 'conflict';
   readonly kind: DefinitionKind;
   /** The name, or `user/pattern` for a grant. */
   readonly name: string;
   readonly fields: readonly FieldChange[];
-  /** The reason for a conflict or for a `keep` while pruning, or why a webhook is now stopped. */
+  /** The reason for a conflict or a `keep`, or why a webhook is now stopped. */
   readonly reason?: string;
   /** A sentence about the messages that an update deletes. Absent if it deletes none. */
   readonly warning?: string;
@@ -85,7 +88,7 @@ export function planChanges(wanted: DefinitionSet, state: BrokerState, prune: bo
     kinds.flatMap((kind) =>
       (itemsOf(wanted, kind) ?? []).map((item) => [
         keyOf(kind, item),
-        withPrivacy(kind, item, state),
+        withKeptValues(kind, item, state),
       ]),
     ),
   );
@@ -112,20 +115,21 @@ const existingItem = ({ existing }: BrokerState, kind: DefinitionKind, name: unk
   existing.get(keyOf(kind, { name }))?.item;
 
 /**
- * Fills in an omitted `private` for a closed broker: an existing resource keeps its value, and a
- * new one is private.
+ * Fills in the omitted values that stay as they are, as far as the plan depends on them. A new
+ * resource is private if the broker is closed.
  */
-function withPrivacy(
+function withKeptValues(
   kind: DefinitionKind,
   item: DefinitionItem,
   state: BrokerState,
 ): DefinitionItem {
-  if (!state.isClosed || item.shared) {
-    return item;
-  }
+  const before = existingItem(state, kind, item.name);
   return {
+    private: !item.shared && (before?.private ?? state.isClosed),
+    disabled: before?.disabled,
+    // With fewer attempts, an outage of the consumer would skip messages of a key.
+    ...(before?.ordered === 'key' && { maxAttempts: before.maxAttempts }),
     ...item,
-    private: item.private ?? existingItem(state, kind, item.name)?.private ?? true,
   };
 }
 
@@ -136,9 +140,10 @@ function compare(
   find: Lookup,
 ): Change | undefined {
   // A subscription to a private topic is always private.
-  const item = find('topic', topicOf(given))?.private
-    ? { ...given, private: true }
-    : withPrivacy(kind, given, state);
+  const item = {
+    ...withKeptValues(kind, given, state),
+    ...(Boolean(find('topic', topicOf(given))?.private) && { private: true }),
+  } as DefinitionItem;
   const existing = state.existing.get(keyOf(kind, item));
   const named = { kind, name: nameOf(kind, item) };
   // A definition that names the owner means that user's resource, as in an export.
@@ -180,7 +185,12 @@ function creationFields(
   item: DefinitionItem,
   { isClosed }: BrokerState,
 ): FieldChange[] {
-  const set = withoutDefaults(kind, item, isClosed);
+  // For these options, the broker's choice can differ from the default.
+  const set = withoutDefaults(kind, item, [
+    'maxAttempts',
+    'shared',
+    ...(isClosed ? ['private'] : []),
+  ]);
   return entriesOf(kind).flatMap(([field, spec]) =>
     spec.inName || !(field in set)
       ? []

@@ -72,10 +72,7 @@ export const ignoreErrorCode = (code: string) => (error: unknown) =>
  * Returns an existing resource for the caller to use as their own. Throws if it is another user's:
  * two programs that chose the same name would take each other's messages.
  */
-export function refuseForeign<View extends DefinitionItem>(
-  kind: DefinitionKind,
-  found: View,
-): View {
+function refuseForeign<View extends DefinitionItem>(kind: DefinitionKind, found: View): View {
   if (!found.foreign) {
     return found;
   }

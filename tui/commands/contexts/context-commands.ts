@@ -2,8 +2,9 @@ import { type ContextMark, ContextStore, contextColors } from '../../client/inte
 import { hasErrorCode } from '../../operations/has-error-code.ts';
 import { type ListedContext, listContexts } from '../../operations/list-saved-contexts.ts';
 import { defineCommand } from '../command.ts';
-import { type CommandErrorCode, usageError } from '../command-error.ts';
+import { CommandError, type CommandErrorCode, usageError } from '../command-error.ts';
 import { confirmFlag } from '../confirm.ts';
+import { readCaOption } from '../connection/open-client.ts';
 import { choice, flag, many, one, text } from '../option.ts';
 import { table, text as textView } from '../print/output-view.ts';
 import { findContext, markContext, newContext } from './validate-and-edit-context.ts';
@@ -67,7 +68,7 @@ export const add = defineCommand({
   options: {
     use: flag('Make it the current one', { shellOnly: true }),
     ca: text('file', 'CA certificate of the nodes, for a private CA'),
-    ifNotExists: flag('Succeed if it already exists', { shellOnly: true }),
+    ifNotExists: flag('Succeed if it already exists with these addresses', { shellOnly: true }),
   },
   examples: ['chasqui context add test http://10.0.0.7:7470', 'chasqui login ana --context test'],
   client: false,
@@ -87,7 +88,19 @@ export const add = defineCommand({
       if (!options.ifNotExists || !hasErrorCode<CommandErrorCode>(error, 'context_exists')) {
         throw error;
       }
-      return { name, nodes: (await findContext(store, name)).nodes, added: false };
+      const found = await findContext(store, name);
+      const exists = (difference: string) =>
+        new CommandError(
+          'context_exists',
+          `The context ${name} already exists with ${difference}.`,
+        );
+      if (String(found.nodes.toSorted()) !== String(nodes.toSorted())) {
+        throw exists(`the addresses ${found.nodes.join(', ')}`);
+      }
+      if (options.ca !== undefined && readCaOption(options.ca, {}) !== found.ca) {
+        throw exists('another CA certificate');
+      }
+      return { name, nodes: found.nodes, added: false };
     }
   },
 });

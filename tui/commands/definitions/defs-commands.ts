@@ -3,6 +3,7 @@ import { countText } from '../../text/number-text.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { flag, one } from '../option.ts';
+import { confirmLoss, lossFlag } from '../option-change-loss-warning.ts';
 import { describeError } from '../print/describe-error.ts';
 import { plain, text, withCommandHints } from '../print/output-view.ts';
 import type { DefinitionsFile } from './definitions-file.ts';
@@ -16,7 +17,7 @@ const exportDefinitions = defineCommand({
   name: 'defs export',
   summary: 'Write all definitions as YAML',
   details:
-    'With --json it writes JSON. Defaults, passwords, secrets and webhooks are left out, and stderr names those webhooks. Only admins get users and grants.',
+    'With --json it writes JSON. Passwords, secrets, webhooks and most defaults are left out, and stderr names those webhooks. Only admins get users and grants.',
   arguments: {},
   options: {},
   examples: ['chasqui defs export > broker.yaml', 'chasqui defs export --json > broker.json'],
@@ -63,11 +64,12 @@ export const apply = defineCommand({
   name: 'defs apply',
   summary: 'Make the broker match a file',
   details:
-    'An option that the file leaves out returns to its default. The command is idempotent. If the plan has a conflict, nothing is applied. A new user has no password until an admin sets one, unless the password is imported from Mosquitto.',
+    'An option that the file leaves out returns to its default, but private, shared, disabled and quotas stay. The command asks before a change deletes messages. It is idempotent. If the plan has a conflict, nothing is applied. A new user has no password until an admin sets one, unless the password is imported from Mosquitto.',
   arguments: { file },
   options: {
     dryRun: flag('Show the changes without making them'),
     prune: flag('Delete empty resources that are not in the file, and list those that stay'),
+    yes: lossFlag,
   },
   examples: [
     'chasqui defs apply broker.yaml --dry-run',
@@ -76,7 +78,7 @@ export const apply = defineCommand({
   ],
   client: true,
   view: () => withCommandHints(text(changeRowText)),
-  async *run({ args, options: { dryRun, prune }, context }) {
+  async *run({ args, options: { dryRun, prune, yes }, context }) {
     const { source, plan: all } = await planFile(args.file, prune, context);
     const plan = all.filter(({ action }) => prune || action !== 'keep');
     const conflicts = plan
@@ -95,12 +97,9 @@ export const apply = defineCommand({
       yield* plan.map((change) => toRow(source, change));
       return context.note(`Dry run: ${changeCountsText(plan, false) || 'nothing to change'}.`);
     }
+    await confirmLoss(context, yes, () => lossText(plan));
     const done = yield* carryOut(source, plan, context);
     context.note(`${changeCountsText(done, true) || 'Nothing to change'}.`);
-    const losses = done.filter(({ warning }) => warning !== undefined).length;
-    if (losses > 0) {
-      context.note(`Warning: messages are deleted by ${countText(losses, 'update')}.`);
-    }
     if (done.some(lacksPassword)) {
       context.note(
         'New users without a password cannot log in until `chasqui user passwd NAME` gives them one.',
@@ -108,6 +107,17 @@ export const apply = defineCommand({
     }
   },
 });
+
+const warningsShownMax = 5;
+
+/** Says which messages a plan deletes. Undefined if it deletes none. */
+function lossText(plan: readonly Change[]): string | undefined {
+  const warnings = plan.flatMap(({ warning }) => warning ?? []);
+  const shown = warnings.slice(0, warningsShownMax).join(' ');
+  return warnings.length > warningsShownMax
+    ? `${shown} In all, ${warnings.length} updates delete messages, and --dry-run lists them.`
+    : shown || undefined;
+}
 
 const lacksPassword = ({ action, kind, fields }: Change) =>
   action === 'create' && kind === 'user' && !fields.some(({ field }) => field === 'passwordHash');
@@ -138,7 +148,9 @@ async function* carryOut(
   const { definitions } = await context.client();
   const done: Change[] = [];
   try {
-    for await (const change of definitions.carryOut(plan, context.call)) {
+    // The user has agreed to the deletions, and the rows show their warnings.
+    const options = { ...context.call, deleteMessages: true, onWarning() {} };
+    for await (const change of definitions.carryOut(plan, options)) {
       done.push(change);
       yield toRow(source, change);
     }

@@ -122,7 +122,6 @@ export const add = defineCommand({
   ],
   client: true,
   needs,
-  deletesNothing: true,
   lossAnswer: 'Grant it anyway',
   async question({ args, options, context }) {
     const warning = await warningOf(args, toPermissions(options), context);

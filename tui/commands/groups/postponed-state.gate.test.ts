@@ -83,7 +83,7 @@ test('a new time to live warns only of the delayed message, because the postpone
   withCommands(async (rig) => {
     await givenPostponed(rig);
 
-    const { err } = succeeded(await rig.run('queue update q --ttl 30m'));
+    const { err } = succeeded(await rig.run('queue update q --ttl 30m --yes'));
     assert.match(err, 'This change deletes 1 message ');
   }));
 

@@ -14,18 +14,17 @@ test('the commands create, show, change, pause, run and delete a schedule', () =
       ...'schedule create leap --queue reports --timezone America/Lima --cron'.split(' '),
       '0 3 29 2 *',
     ];
-    const created = await run(
-      [...create, '--key', 'k', '--ttl', '1h', '--header', 'a=\u001b[2J', payload],
-      terminal,
-    );
+    const same = [...create, '--key', 'k', '--ttl', '1h', '--header', 'a=\u001b[2J', payload];
+    const created = await run(same, terminal);
     assert.match(
       created.out,
       /^Schedule leap created. Next run: (2\d+-02-29T08:00:00.000Z(, then |\.\n$)){3}/,
     );
     const again = 'schedule create leap --queue reports --every 1h x';
     assert.is((await run(again)).exitCode, 6);
+    assert.is((await run(`${again} --if-not-exists`)).exitCode, 6);
     assert.match(
-      (await run(`${again} --if-not-exists`, terminal)).out,
+      (await run([...same, '--if-not-exists'], terminal)).out,
       /^Schedule leap exists already/,
     );
     await run('schedule run leap');

@@ -22,9 +22,15 @@ import {
   text as textOption,
   type ValuesOf,
 } from '../option.ts';
+import { refuseEmptyInput } from '../parse/read-payload.ts';
 import { withHiddenCount } from '../print/forbidden-row-count.ts';
 import { details, table, text } from '../print/output-view.ts';
-import { deletedView, ifExistsFlag, ifNotExistsFlag } from '../resource-commands.ts';
+import {
+  createResource,
+  deletedView,
+  ifExistsFlag,
+  ifNotExistsFlag,
+} from '../resource-commands.ts';
 
 const named = { name: one('Name of the schedule', 'schedule') };
 
@@ -54,7 +60,9 @@ async function payloadOf(
     ...options,
     contentType: options.contentType || undefined,
   });
-  return { payload: payloadBytes(given), contentType: given.contentType };
+  const payload = payloadBytes(given);
+  refuseEmptyInput(payload, argument);
+  return { payload, contentType: given.contentType };
 }
 
 /** Formats a time for a table: `in 2h5m` or `12s ago`. */
@@ -104,22 +112,9 @@ export const create = defineCommand({
     };
     const schedule = { queue, ...readFlags(scheduleOptions, options), paused, message };
     const { schedules } = await context.client();
-    const create = () => schedules.create(name, schedule, context.call);
-    try {
-      return {
-        ...(await (options.ifNotExists ? retryIfResponseLost(create) : create())),
-        created: true,
-      };
-    } catch (error) {
-      if (!options.ifNotExists || !hasErrorCode(error, 'schedule_exists')) {
-        throw error;
-      }
-      const found = await schedules.get(name, context.call);
-      if (found.warning) {
-        context.note(found.warning);
-      }
-      return { ...found, created: false };
-    }
+    return createResource('schedule', options.ifNotExists, (more) =>
+      schedules.create(name, schedule, { ...context.call, ...more }),
+    );
   },
 });
 

@@ -1,7 +1,6 @@
 import { groupOptions } from '../../../proto/options.ts';
 import type { SeekResult, Subscription, SubscriptionStart } from '../../client/client.ts';
-import { refuseForeign } from '../../client/internal.ts';
-import { hasErrorCode } from '../../operations/has-error-code.ts';
+import { deletionWarning } from '../../client/internal.ts';
 import { omitUndefined } from '../../operations/omit-undefined.ts';
 import { unsettledCount } from '../../operations/unsettled-count.ts';
 import { countText } from '../../text/number-text.ts';
@@ -20,7 +19,7 @@ import {
 } from '../groups/group-kind.ts';
 import { normalizeAddress } from '../messages/send-options.ts';
 import { flag, one } from '../option.ts';
-import { lossAnswer, lossQuestion, warnOfLoss } from '../option-change-loss-warning.ts';
+import { confirmLoss, lossAnswer, lossFlag, lossQuestion } from '../option-change-loss-warning.ts';
 import { text } from '../print/output-view.ts';
 import { needsPermission } from '../resource-commands.ts';
 import { startOption } from './start-position.ts';
@@ -84,7 +83,10 @@ export const create = defineCommand({
   options: {
     start: { ...startOption, initial: 'latest' },
     ...flags,
-    ifNotExists: flag('Succeed when it exists already, whatever its filter', { shellOnly: true }),
+    ifNotExists: flag('If it exists, only compare its filter and the given options', {
+      shellOnly: true,
+    }),
+    yes: lossFlag,
   },
   examples: [
     "chasqui sub create eu-orders 'orders/eu/#'",
@@ -96,43 +98,38 @@ export const create = defineCommand({
   // If the subscription exists, the command changes its options.
   async question({ args: { name }, options, context: { client, call } }) {
     const { subscriptions } = await client();
-    return lossQuestion(subscriptions.previewUpdate(name, readFlags(groupOptions, options), call));
+    const patch = readFlags(groupOptions, options);
+    return lossQuestion(await deletionWarning(subscriptions, name, patch, call));
   },
   view: () => text(subscribedText),
   async run({ args: { name, filter }, options, context }) {
     const { subscriptions } = await context.client();
-    try {
-      const request = {
-        filter: normalizeAddress(filter),
-        ...omitUndefined({ start: options.start }),
-        ...readFlags(groupOptions, options),
-      };
-      const made = await warnOfLoss(
-        context,
-        () => subscriptions.previewUpdate(name, request, context.call),
-        () => subscriptions.put(name, request, context.call),
-      );
-      if (!/[/*+#]/.test(filter)) {
-        context.note(
-          `This leaves out messages with a path; ${quoteWord(`${filter}/#`)} matches all of ${filter}.`,
-        );
-      }
-      if (/^[*+#]/.test(filter)) {
-        context.note('Private topics are left out: subscribe to each of them by its name.');
-      }
-      const wantsOpen = context.screen
-        ? context.screen.values.access !== 'private'
-        : options.private === false;
-      if (wantsOpen && made.options.private) {
-        context.note(`${name} is private, because it reads a private topic.`);
-      }
-      return made;
-    } catch (error) {
-      if (!options.ifNotExists || !hasErrorCode(error, 'subscription_exists')) {
-        throw error;
-      }
-      return refuseForeign('subscription', await subscriptions.info(name, context.call));
+    const { call } = context;
+    const { ifNotExists, yes } = options;
+    const request = {
+      filter: normalizeAddress(filter),
+      ...omitUndefined({ start: options.start }),
+      ...readFlags(groupOptions, options),
+    };
+    if (!ifNotExists) {
+      await confirmLoss(context, yes, () => deletionWarning(subscriptions, name, request, call));
     }
+    const made = await subscriptions.put(name, request, { ...call, ifNotExists });
+    if (!/[/*+#]/.test(filter)) {
+      context.note(
+        `This leaves out messages with a path; ${quoteWord(`${filter}/#`)} matches all of ${filter}.`,
+      );
+    }
+    if (/^[*+#]/.test(filter)) {
+      context.note('Private topics are left out: subscribe to each of them by its name.');
+    }
+    const wantsOpen = context.screen
+      ? context.screen.values.access !== 'private'
+      : options.private === false;
+    if (wantsOpen && made.options.private) {
+      context.note(`${name} is private, because it reads a private topic.`);
+    }
+    return made;
   },
 });
 

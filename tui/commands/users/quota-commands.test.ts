@@ -31,7 +31,7 @@ test('an admin sets and removes quotas, and a user sees their use', () =>
     );
   }));
 
-test('definitions carry quotas, also those of the admin who applies them', () =>
+test('definitions carry quotas, also those of the admin who applies them, and only 0 removes one', () =>
   asAdmin(async ({ run }) => {
     const stdin =
       'users:\n  - { name: admin, admin: true, maxSchedules: 9 }\n  - { name: eve, maxBytes: 2GiB }\n';
@@ -41,8 +41,13 @@ test('definitions carry quotas, also those of the admin who applies them', () =>
     );
     assert.is((await run('defs apply -', { stdin })).exitCode, 0);
     assert.is((await run('defs apply -', { stdin })).err, 'Nothing to change.\n');
-    assert.match((await run('defs export')).out, '  - name: eve\n    maxBytes: 2GiB\n');
+    assert.match(
+      (await run('defs export')).out,
+      '  - name: eve\n    disabled: false\n    maxBytes: 2GiB\n',
+    );
     await run('defs apply -', { stdin: 'users: [{ name: eve }]' });
+    assert.is((await run('user info eve')).rows[0].maxBytes, 2 ** 31);
+    await run('defs apply -', { stdin: 'users: [{ name: eve, maxBytes: 0 }]' });
     assert.is((await run('user info eve')).rows[0].maxBytes, undefined);
   }));
 

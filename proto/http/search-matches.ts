@@ -28,7 +28,12 @@ export type MatchesQuery = Static<typeof MatchesQuery>;
 
 export const MatchesPage = component('MatchesPage', {
   ids: Type.Array(Type.String()),
-  looked: { ...Counter, description: 'The number of messages that were examined for this page' },
+  looked: { ...Counter, description: 'The number of messages that were scanned for this page' },
+  unexamined: Type.Optional({
+    ...Counter,
+    description:
+      'The part of `looked` that might match, but whose payload the search cannot read. Absent if a node is too old to count them',
+  }),
   newestAt: Type.Optional({
     ...Instant,
     description: 'When the newest of these messages was published',

@@ -25,6 +25,9 @@ export const firstFeatureLevel = 1;
  */
 export const restrictedGroupsLevel = 12;
 
+/** The level from which every node accepts a cursor that says where its listing ends. */
+export const boundedCursorsLevel = 12;
+
 interface LevelRule {
   readonly level: number;
   /** Returns a truthy value if the entry has a field of this level. */

@@ -7,3 +7,7 @@ export function sumOf<Item>(
 ): number {
   return items.reduce((sum, item) => sum + amountOf(item), 0);
 }
+
+/** Adds two counts. The sum is unknown if either is. */
+export const sumIfKnown = (one: number | undefined, other: number | undefined) =>
+  one === undefined || other === undefined ? undefined : one + other;

@@ -162,13 +162,15 @@ export type { SendOptions } from './resources/low-level-message-calls.ts';
 export type {
   CountOptions,
   DeleteMatchesOptions,
+  DeleteMatchesResult,
   Matches,
   PostponeOptions,
+  Unexamined,
 } from './resources/message-search-actions.ts';
 export type { NamedJob, NamedQueue } from './resources/named-job-types.ts';
 export type { QueueClient } from './resources/queue-client.ts';
 export type { CancelPrefixOptions, Job } from './resources/queues.ts';
-export type { RetryOptions } from './resources/receive-settle-browse-calls.ts';
+export type { RetryOptions, RetryResult } from './resources/receive-settle-browse-calls.ts';
 export type { RedriveOptions, RedriveStep } from './resources/redrive-at-rate.ts';
 export type { NewSchedule } from './resources/schedules.ts';
 export type { SubscriptionClient } from './resources/subscription-client.ts';

@@ -41,7 +41,7 @@ test('dead letters that a search finds are redriven, and no others', () =>
   withCommands(async (rig) => {
     await bury(rig, 12);
     assert.equal(succeeded(await rig.run('queue redrive q --search order-11')).rows, [
-      { name: 'q', redriven: 1 },
+      { name: 'q', redriven: 1, unexamined: 0 },
     ]);
     const { rows } = succeeded(await rig.run('queue browse q'));
     assert.equal(

@@ -1,3 +1,4 @@
+import { gzipSync } from 'node:zlib';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { connect } from '../client/client.ts';
@@ -103,6 +104,58 @@ test('a finished message is found by a field, with its end and its result', () =
       out,
       /dropped: purged +\(deleted\)\n.*\n.*acked +\d+s ago +\{"invoice":9007199254740993\} +\{"order":1\}/,
     );
+  }));
+
+/** Sends three compressed paid orders, a plain paid one and an open one. */
+async function sendOrders({ run }: CommandRig): Promise<void> {
+  succeeded(await run('queue create q'));
+  await using chasqui = await connect({ context: 'ana' });
+  const compressed = Array.from({ length: 3 }, () => gzipSync('{"state":"paid"}'));
+  for (const payload of [...compressed, { state: 'paid' }, { state: 'open' }]) {
+    await chasqui.queue('q').send({ payload });
+  }
+}
+
+test('a negated search deletes no message that it cannot read, and counts those', () =>
+  withCommands(async (rig) => {
+    await sendOrders(rig);
+    const remove = (options: string) => rig.run(`queue delete q --yes --search ${options}`);
+    assert.equal(succeeded(await remove('!json.state:paid')).rows, [
+      { name: 'q', state: 'ready', matched: 1, deleted: 1, unexamined: 3 },
+    ]);
+    assert.match(
+      (await remove('!paid --table')).out,
+      '0 ready messages deleted. Could not examine 3',
+    );
+    assert.is((await rig.run('queue browse q')).rows.length, 4);
+    assert.is((await rig.run('queue browse q --search !json:*')).rows.length, 3);
+  }));
+
+test('postpone, retry and redrive leave out the messages that they cannot read, and count them', () =>
+  withCommands(async (rig) => {
+    const run = async (command: string) => succeeded(await rig.run(command));
+    await sendOrders(rig);
+    const search = 'q --search !json.state:paid';
+
+    const postponed = await run(`queue postpone ${search} --yes`);
+    assert.is(postponed.rows[0].postponed, 1);
+    assert.match(postponed.err, 'Could not examine 3 messages');
+    await run('queue retry q --postponed');
+
+    const settleAll = async (verb: string) => {
+      for (const { lease } of (await run('queue receive q --count 5')).rows) {
+        await run(`queue ${verb} q ${lease}${verb === 'nack' ? ' --delay 1h' : ''}`);
+      }
+    };
+    await settleAll('nack');
+    assert.equal((await run(`queue retry ${search}`)).rows, [
+      { name: 'q', retried: 1, unexamined: 3 },
+    ]);
+    await run('queue retry q');
+    await settleAll('reject');
+    assert.equal((await run(`queue redrive ${search}`)).rows, [
+      { name: 'q', redriven: 1, unexamined: 3 },
+    ]);
   }));
 
 test.run();

@@ -34,7 +34,7 @@ export function* matchRule(
     const tested = { id: formatMessageId(partition, offset), timestamp, message, attempts };
     let isMatch = dueAt !== undefined && takesAll;
     for (const search of searches) {
-      isMatch ||= yield* search(tested);
+      isMatch ||= (yield* search(tested)) === true;
     }
     if (isMatch || dueAt !== undefined) {
       found.push({

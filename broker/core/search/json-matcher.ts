@@ -35,7 +35,8 @@ interface WantedValue {
 
 /**
  * Builds the matcher of a `json.` or `exact.json.` term, or returns what is wrong with the term's
- * value.
+ * value. The matcher has no result for a payload that is not JSON. Only `json:*` has, because it
+ * asks whether the payload is JSON.
  */
 export function jsonMatcher(
   path: readonly PathStep[],
@@ -47,23 +48,27 @@ export function jsonMatcher(
     return fits;
   }
   const wanted = { fits, opensLists: !isExact };
-  return function* ({ message }) {
+  const asksForJson = path.length === 0 && term.value === '*' && !term.isQuoted;
+  return function* ({ message, payloadDeleted }) {
+    if (payloadDeleted) {
+      return undefined;
+    }
     const payload = message.payload ?? new Uint8Array();
     const json = (yield* unwrapInSteps(payload, 'payload')) ?? payload;
-    return yield* hasValue(json, path, wanted);
+    return (yield* hasValue(json, path, wanted)) ?? (asksForJson ? false : undefined);
   };
 }
 
 /**
- * Whether a text is valid JSON, and has a fitting value at the end of the path. It reads the text
- * once, and remembers only the parents on the path. It reads on after a find, because the rest may
- * be invalid or repeat a name.
+ * Whether a text has a fitting value at the end of the path. Undefined if it is not valid JSON. It
+ * reads the text once, and remembers only the parents on the path. It reads on after a find,
+ * because the rest may be invalid or repeat a name.
  */
 function* hasValue(
   json: Uint8Array,
   path: readonly PathStep[],
   wanted: WantedValue,
-): Steps<boolean> {
+): Steps<boolean | undefined> {
   const reader = new JsonReader(json);
   const walk = new PathWalk(json, path, wanted);
   while (reader.next()) {
@@ -80,10 +85,10 @@ function* hasValue(
     }
     const inner = yield* unwrapInSteps(json.subarray(start, end), 'string');
     if (inner !== undefined) {
-      walk.isFound = yield* hasValue(inner, path.slice(depth), wanted);
+      walk.isFound = (yield* hasValue(inner, path.slice(depth), wanted)) === true;
     }
   }
-  return walk.isFound && reader.isValid;
+  return reader.isValid ? walk.isFound : undefined;
 }
 
 const everyItem: PathStep = { item: 'any' };

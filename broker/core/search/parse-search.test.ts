@@ -1,7 +1,9 @@
+import { gzipSync } from 'node:zlib';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
 import { causeIdOf } from '../../../proto/shared/diagnosis/error-pattern.ts';
+import { runAllSteps } from '../../../proto/shared/stepwise-work.ts';
 import { stepBytes } from '../../../proto/shared/text/json/json-reader.ts';
 import { celeryMessage } from '../../test/rig/samples/celery-message.ts';
 import { BrokerError } from '../broker-error.ts';
@@ -47,6 +49,41 @@ test('! negates a term', () => {
   assert.ok(finds('!lima cusco !key:order-43'));
   for (const search of ['!cusco', '!key:order-*', '!"two  words"', '!after:2h']) {
     assert.not.ok(finds(search), search);
+  }
+});
+
+const resultOf = (search: string, payload: Uint8Array, payloadDeleted = false) => {
+  const searched = { ...order, message: { ...order.message, payload }, payloadDeleted };
+  return runAllSteps(parseSearchInSteps(search, now)(searched));
+};
+
+test('a search has no result if it depends on a compressed, binary or deleted payload', () => {
+  const paid = Buffer.from('{"state":"paid"}');
+  const unreadable = [
+    [gzipSync(paid.toString().repeat(9))],
+    [Buffer.from([0x08, 0x01])],
+    [Buffer.from([0xa1, 0x61, 0x61, 0x61, 0x62])],
+    [Buffer.from('{}'), true],
+  ] as const;
+  for (const [payload, isIncomplete] of unreadable) {
+    const resultsOf = (...searches: string[]) =>
+      new Set(searches.map((search) => resultOf(search, payload, isIncomplete)));
+    const open = ['json.state:paid', '!json.state:paid', '!exact.json.a:*', '!json:5', '!paid'];
+    assert.equal([...resultsOf(...open, 'paid', 'key:order-42 !paid')], [undefined]);
+    assert.equal([...resultsOf('!json.a:1 key:other', '!paid !invoice')], [false]);
+    assert.equal([...resultsOf('invoice', '!key:other')], [true]);
+  }
+});
+
+test('a negated word matches text of any kind, and an empty payload', () => {
+  for (const text of [
+    '',
+    'año\t😀\r\n',
+    '\u001b[31mred',
+    '{"lost":"\ufffd"}',
+    'ñ'.repeat(stepBytes),
+  ]) {
+    assert.is(resultOf('!paid', Buffer.from(text)), true, text.slice(0, 20));
   }
 });
 
@@ -149,7 +186,7 @@ test('a payload has fields if it is valid JSON, whatever its content type', () =
   check(withPayload('{"a":1}', ''), 'json.a:1', 'json.a:2');
   check(withPayload(' 21.5', 'text/plain'), 'json:>20 | json:*', 'json:>22');
   for (const broken of ['{"a":1', 'hello', '', '{"a":"\\x"}']) {
-    check(withPayload(broken, 'text/plain'), '!json.a:* | !json:*', 'json.a:1 | json:hello');
+    check(withPayload(broken, 'text/plain'), '!json:*', 'json.a:1 | !json.a:* | !json:hello');
   }
 });
 

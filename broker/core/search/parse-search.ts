@@ -56,6 +56,7 @@ export function parseSearchInSteps(
     tests.push({ test: wordMatcher(words, rules), isInverse: false });
   }
   return function* (searched) {
+    let isMatch: true | undefined = true;
     for (const [index, { test, isInverse }] of tests.entries()) {
       if (index > 0) {
         yield;
@@ -65,8 +66,11 @@ export function parseSearchInSteps(
       if (fits === isInverse) {
         return false;
       }
+      if (fits === undefined) {
+        isMatch = undefined;
+      }
     }
-    return true;
+    return isMatch;
   };
 }
 
@@ -76,7 +80,7 @@ export function parseSearchInSteps(
  */
 export function parseSearch(text: string, now: number): SearchPredicate {
   const search = parseSearchInSteps(text, now);
-  return (searched) => runAllSteps(search(searched));
+  return (searched) => runAllSteps(search(searched)) === true;
 }
 
 function checked(term: ParsedTerm, index: number, search: string): WholeTerm {

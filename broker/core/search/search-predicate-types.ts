@@ -13,6 +13,8 @@ export interface SearchedDelivery {
   readonly hasFailed?: boolean | undefined;
   /** The consumer that holds the message. */
   readonly consumer?: string | undefined;
+  /** Whether the message was deleted, so that its payload is gone. */
+  readonly payloadDeleted?: boolean | undefined;
 }
 
 export interface SearchedMessage extends SearchedDelivery {
@@ -24,8 +26,11 @@ export interface SearchedMessage extends SearchedDelivery {
 
 export type SearchPredicate = (searched: SearchedMessage) => boolean;
 
-/** A search that tests a message in short steps, however large the message is. */
-export type SearchInSteps = (searched: SearchedMessage) => Steps<boolean>;
+/**
+ * A search that tests a message in short steps, however large the message is. The result is
+ * undefined if it depends on a payload that the search cannot read. Such a message is no match.
+ */
+export type SearchInSteps = (searched: SearchedMessage) => Steps<boolean | undefined>;
 
 /** Why a message failed: the broker's reason and the consumer's error. */
 export const failureOf = ({ reason = '', error = '' }: SearchedMessage): string =>

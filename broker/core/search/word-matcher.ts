@@ -1,5 +1,5 @@
 import { deadHeaderPrefix } from '../../../proto/options.ts';
-import { decodeUtf8 } from '../../../proto/shared/bytes.ts';
+import { decodeUtf8, utf8Length } from '../../../proto/shared/bytes.ts';
 import type { Steps } from '../../../proto/shared/stepwise-work.ts';
 import { mayBeBase64Json, unwrapInSteps } from '../../../proto/shared/text/json/json-in-base64.ts';
 import { JsonReader, stepBytes } from '../../../proto/shared/text/json/json-reader.ts';
@@ -17,6 +17,7 @@ import type { WholeTerm } from './value-matchers.ts';
 /**
  * Builds the matcher of the terms without a field. Each is looked for in all texts of a message,
  * whatever the case, and with or without JSON's escapes. An id matches only as a whole.
+ * A compressed, binary or deleted payload may contain a word that is not found in its bytes.
  */
 export function wordMatcher(
   terms: readonly WholeTerm[],
@@ -39,7 +40,14 @@ export function wordMatcher(
     finder.readText(textBesidePayload(searched));
     yield* finder.readPayload(searched.message.payload ?? new Uint8Array());
 
-    return words.every(({ word, isInverse }) => finder.missing.has(word) === isInverse);
+    const { missing, hasReadBinary } = finder;
+    if (words.some(({ word, isInverse }) => isInverse && !missing.has(word))) {
+      return false;
+    }
+    if (missing.size > 0 && (hasReadBinary || searched.payloadDeleted)) {
+      return undefined;
+    }
+    return words.every(({ word, isInverse }) => isInverse || !missing.has(word));
   };
 }
 
@@ -55,10 +63,19 @@ function textBesidePayload(searched: SearchedMessage): string {
 const isInsideCharacter = (byte: number | undefined): boolean =>
   byte !== undefined && (byte & 0xc0) === 0x80;
 
+/** The control characters that no text has: all but white space and the escape of colour codes. */
+// biome-ignore lint/suspicious/noControlCharactersInRegex: they mark binary data
+const binaryCharacter = /[\0-\x08\x0e-\x1a\x1c-\x1f]/;
+
+/** Whether `size` bytes that decode to this text are binary. Invalid UTF-8 grows when decoded. */
+const isBinary = (text: string, size: number): boolean =>
+  binaryCharacter.test(text) || utf8Length(text) !== size;
+
 /** Looks for words in a text that arrives piece by piece. */
 class WordFinder {
   /** The words that have not been found yet. */
   readonly missing: Set<string>;
+  hasReadBinary = false;
   readonly #longest: number;
   readonly #unescaper: JsonUnescaper | undefined;
   /** The ends of the raw and the unescaped text so far, where a word may have begun. */
@@ -131,7 +148,9 @@ class WordFinder {
       for (let added = 0; added < 3 && isInsideCharacter(bytes[end]); added++) {
         end += 1;
       }
-      this.readText(decodeUtf8(bytes, start, end));
+      const text = decodeUtf8(bytes, start, end);
+      this.hasReadBinary ||= isBinary(text, end - start);
+      this.readText(text);
       start = end;
     }
   }

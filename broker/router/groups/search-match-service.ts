@@ -58,6 +58,7 @@ export class SearchMatchService {
       const {
         items,
         looked = 0,
+        unexamined,
         cursor,
       } = await pageOfGroup(
         target,
@@ -78,6 +79,7 @@ export class SearchMatchService {
       return {
         ids: items.map(({ id }) => id),
         looked,
+        ...(unexamined !== undefined && { unexamined }),
         ...newest,
         ...(items.some(({ mayExpire }) => mayExpire) && { mayExpire: true }),
         ...(cursor !== undefined && { cursor }),

@@ -48,6 +48,8 @@ export interface ListPage<T> extends Page<T> {
 export interface SearchedPage<T> extends Page<T> {
   /** The number of messages that a search scanned for this page. Undefined without a search. */
   readonly looked: number | undefined;
+  /** The scanned messages that the search could not read. Undefined if a leader has not said. */
+  readonly unexamined?: number | undefined;
 }
 
 export interface ListNames {

@@ -3,6 +3,7 @@ import { limits } from '../../../proto/limits.ts';
 import { fromMessageUuid, toMessageUuid } from '../../../proto/log/message-uuid.ts';
 import { Entry, type IEntry, type IMessage } from '../../../proto/log/protobuf-types.ts';
 import { deadHeaderPrefix, decodeOptions, deliveryOptions } from '../../../proto/options.ts';
+import { sumIfKnown } from '../../../proto/shared/sum.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { AccessAction, Actor } from '../../core/catalog/access/authorize.ts';
 import { may } from '../../core/catalog/access/authorize.ts';
@@ -122,7 +123,7 @@ export async function browseMessages(
 }
 
 /** Fills a page of the messages of a queue or subscription, in the order of its partitions. */
-export function pageOfGroup<Row, Item>(
+export function pageOfGroup<Row extends PagedRow, Item>(
   target: RoutingTarget,
   { limit, search, cursor }: Omit<BrowseMessages, 'state'>,
   reading: Pick<PageQuery<Row, Item>, 'kind' | 'ask' | 'toItem'>,
@@ -289,7 +290,11 @@ async function startOf(target: RoutingTarget, { from, cursor }: ReadTopic): Prom
 interface PagePosition {
   readonly partition: number;
   readonly offset: number;
+  /** The offset at which the listing leaves this partition, so that no producer prolongs it. */
+  readonly end?: number | undefined;
 }
+
+type PagedRow = Pick<ReadRow, 'offset'>;
 
 interface PageQuery<Row, Item> {
   /**
@@ -320,15 +325,17 @@ const bytesMax = 8 * 1024 * 1024;
  * Fills a page of messages from one partition after the other. A short or empty page may still have
  * a cursor. Partitions that do not know the queue, topic or subscription yet are skipped.
  */
-async function pageOverPartitions<Row, Item>(
+async function pageOverPartitions<Row extends PagedRow, Item>(
   target: RoutingTarget,
   { ports, start, rows, kind, isSearch, ask, toItem }: PageQuery<Row, Item>,
 ): Promise<SearchedPage<Item>> {
   const items: Item[] = [];
   let left: PageLimits = { rows, looks: scannedMax, bytes: bytesMax };
+  let unexamined: number | undefined = 0;
   const endPage = (cursor?: string) => ({
     items,
     looked: isSearch ? scannedMax - left.looks : undefined,
+    unexamined,
     cursor,
   });
   let isKnown = false;
@@ -336,25 +343,25 @@ async function pageOverPartitions<Row, Item>(
     if (number < start.partition) {
       continue;
     }
-    const from = number === start.partition ? start.offset : 0;
+    const position = number === start.partition ? start : { partition: number, offset: 0 };
     if (isSpent(left)) {
-      return endPage(formatCursor(kind, `${number}-${from}`));
+      return endPage(formatPosition(kind, position));
     }
-    const page = await target.skipUnknown(ask(port, from, left));
+    const page = await target.skipUnknown(ask(port, position.offset, left));
     if (page === undefined) {
       continue;
     }
     isKnown = true;
-    for (const row of page.rows) {
-      items.push(toItem(port.partition, row));
-    }
+    const { listed, next } = beforeEnd(page, position);
+    items.push(...listed.map((row) => toItem(port.partition, row)));
     left = {
-      rows: left.rows - page.rows.length,
+      rows: rows - items.length,
       looks: left.looks - page.looks,
       bytes: left.bytes - page.bytes,
     };
-    if (page.next !== undefined) {
-      return endPage(formatCursor(kind, `${number}-${page.next}`));
+    unexamined = sumIfKnown(unexamined, page.unexamined);
+    if (next !== undefined) {
+      return endPage(formatPosition(kind, next));
     }
   }
   if (!isKnown) {
@@ -362,6 +369,22 @@ async function pageOverPartitions<Row, Item>(
   }
   return endPage();
 }
+
+/** The rows of a page that its listing includes, and where the listing goes on in the partition. */
+function beforeEnd<Row extends PagedRow>(
+  page: PageOf<Row>,
+  { partition, end = page.end }: PagePosition,
+) {
+  const isListed = (offset: number) => end === undefined || offset < end;
+  const hasMore = page.next !== undefined && isListed(page.next);
+  return {
+    listed: page.rows.filter(({ offset }) => isListed(offset)),
+    next: hasMore ? { partition, offset: page.next, end } : undefined,
+  };
+}
+
+const formatPosition = (kind: string, { partition, offset, end }: PagePosition): string =>
+  formatCursor(kind, [partition, offset, end].filter((part) => part !== undefined).join('-'));
 
 function isSpent({ rows, looks, bytes }: PageLimits): boolean {
   return rows <= 0 || looks <= 0 || bytes <= 0;
@@ -372,11 +395,16 @@ function isSpent({ rows, looks, bytes }: PageLimits): boolean {
  * tagged with `kind`.
  */
 function parsePosition(kind: string, cursor: string): PagePosition {
-  const match = /^(\d{1,7})-(\d{1,16})$/.exec(parseCursor(kind, cursor));
+  const match = /^(\d{1,7})-(\d{1,16})(?:-(\d{1,16}))?$/.exec(parseCursor(kind, cursor));
   if (match === null) {
     throw new BrokerError('invalid_cursor');
   }
-  return { partition: Number(match[1]), offset: Number(match[2]) };
+  const [, partition, offset, end] = match;
+  return {
+    partition: Number(partition),
+    offset: Number(offset),
+    end: end ? Number(end) : undefined,
+  };
 }
 
 /**

@@ -13,6 +13,7 @@ import {
   buildPage,
   type DeadLetterCause,
   groupIn,
+  listingEndOf,
   type PartialPage,
   type QuerySource,
   readAtOnce,
@@ -36,7 +37,7 @@ export async function browseGroup(
     search === undefined
       ? until.rows - rows.length
       : Math.min(readAtOnce.rows, until.looks - looks);
-  return buildPage<BrowsedRow>(start, until, async (from, page) => {
+  const built = await buildPage<BrowsedRow>(start, until, async (from, page) => {
     const rows = sliceSize(page);
     const offsets = await offsetsInState(source, group, state, from, rows + 1);
     const wanted = offsets.slice(0, rows);
@@ -71,6 +72,7 @@ export async function browseGroup(
     page.looks += wanted.filter((offset) => offset <= last).length;
     return offsets.find((offset) => offset > last);
   });
+  return { ...built, end: listingEndOf(source) };
 }
 
 /**

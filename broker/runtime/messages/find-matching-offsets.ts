@@ -10,6 +10,7 @@ import type { FoundMessage, QueryOf, QueryResults } from '../queries/partition-q
 import {
   buildPage,
   groupIn,
+  listingEndOf,
   type QuerySource,
   readDeadLetterCauses,
 } from '../queries/query-source.ts';
@@ -20,17 +21,18 @@ import { offsetsInState } from './browse-group.ts';
 type Selection = Pick<QueryOf<'matches'>, 'group' | 'state' | 'search'>;
 
 /** Lists a page of matches. Rejects with `queue_not_found` or `invalid_search`. */
-export function matchesPage(
+export async function matchesPage(
   source: QuerySource,
   query: QueryOf<'matches'>,
 ): Promise<QueryResults['matches']> {
   const { state, until } = query;
   const group = groupIn(source, query.group);
-  return buildPage<FoundMessage>(query.from, until, async (from, page) => {
+  let unexamined = 0;
+  const built = await buildPage<FoundMessage>(query.from, until, async (from, page) => {
     const size = Math.min(batchSize.rows, until.looks - page.looks, until.rows - page.rows.length);
     const offsets = await offsetsInState(source, group, state, from, size + 1);
     const wanted = offsets.slice(0, size);
-    const { found, bytes, last } = await searchAmong(
+    const { found, bytes, last, unreadable } = await searchAmong(
       source,
       query,
       wanted,
@@ -38,9 +40,11 @@ export function matchesPage(
     );
     page.rows.push(...found);
     page.bytes += bytes;
+    unexamined += unreadable;
     page.looks += wanted.filter((offset) => offset <= last).length;
     return offsets.find((offset) => offset > last);
   });
+  return { ...built, unexamined, end: listingEndOf(source) };
 }
 
 /** Finds the matches among some offsets, with the facts that their deletion needs. */
@@ -97,7 +101,7 @@ async function intervalStarts(
 
 /**
  * Tests the messages at the ascending offsets, until `bytesMax` are read. `last` is the last offset
- * that it examined.
+ * that it tested, and `unreadable` counts the messages for which the search has no result.
  */
 async function searchAmong(
   source: QuerySource,
@@ -110,6 +114,7 @@ async function searchAmong(
   const causes = await readDeadLetterCauses(source, group, selection.search === '' ? [] : offsets);
   const found: FoundMessage[] = [];
   let bytes = 0;
+  let unreadable = 0;
   for await (const row of new TimeSlicedReader(source).rows(offsets)) {
     const { offset } = row;
     const attempts = group.attemptsOfLive(offset) ?? group.dead.get(offset)?.attempts;
@@ -125,7 +130,9 @@ async function searchAmong(
       reason,
       error: error || undefined,
     };
-    if (await source.timeSlicer.finish(isMatch(searched))) {
+    const result = await source.timeSlicer.finish(isMatch(searched));
+    unreadable += Number(result === undefined);
+    if (result) {
       const mayExpire =
         selection.state !== 'dead' && Number.isFinite(group.deadlineOf(offset, timestamp));
       found.push({
@@ -137,8 +144,8 @@ async function searchAmong(
     }
     bytes += row.bytes.length;
     if (bytes >= bytesMax) {
-      return { found, bytes, last: offset };
+      return { found, bytes, unreadable, last: offset };
     }
   }
-  return { found, bytes, last: offsets.at(-1) ?? Number.POSITIVE_INFINITY };
+  return { found, bytes, unreadable, last: offsets.at(-1) ?? Number.POSITIVE_INFINITY };
 }

@@ -71,7 +71,8 @@ async function foundAmong(
     const isDeleted = !group.isSubscription && isDeletion(end);
     const bytes = isDeleted ? withoutContent(row.bytes) : row.bytes;
     const finished = { offset: row.offset, bytes, ...end };
-    if (await isFound(finished, { reason: finished.reason ?? finished.state })) {
+    const reason = finished.reason ?? finished.state;
+    if (await isFound(finished, { reason, payloadDeleted: isDeleted })) {
       found.push(finished);
     }
   }

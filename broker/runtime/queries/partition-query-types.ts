@@ -581,6 +581,10 @@ export interface PageOf<Row> {
   readonly bytes: number;
   /** The offset of the next page. Undefined at the end. */
   readonly next: number | undefined;
+  /** The offset after the partition's newest entry. A listing that begins here stops before it. */
+  readonly end?: number | undefined;
+  /** The messages whose payload the search could not read. Only pages of `matches` count them. */
+  readonly unexamined?: number;
 }
 
 /** The messages and dead letters that a change of options deletes. */

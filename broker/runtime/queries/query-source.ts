@@ -1,3 +1,4 @@
+import { boundedCursorsLevel } from '../../../proto/log/feature-level.ts';
 import type { HealthProblem } from '../../../proto/shared/diagnosis/cluster/node-problems.ts';
 import type { StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
 import { BrokerError } from '../../core/broker-error.ts';
@@ -233,6 +234,10 @@ export async function buildPage<Row>(
   }
   return { ...page, next };
 }
+
+/** The `end` of a page. Undefined while the cluster may have a node that refuses such a cursor. */
+export const listingEndOf = ({ catalog, log }: QuerySource): number | undefined =>
+  catalog.state.featureLevel >= boundedCursorsLevel ? log.highWatermark : undefined;
 
 export function isPageFull<Row>(
   { rows, looks, bytes }: PartialPage<Row>,

@@ -20,9 +20,10 @@ export function timeSlicedSearch(
     return () => timeSlicer.giveWay().then(() => true);
   }
   const search = parseSearchInSteps(text, now);
-  return ({ offset, bytes }, delivery) => {
+  return async ({ offset, bytes }, delivery) => {
     const { timestamp, message } = Entry.decode(bytes);
     const id = formatMessageId(partition, offset);
-    return timeSlicer.finish(search({ ...delivery, id, timestamp, message: message ?? {} }));
+    const searched = { ...delivery, id, timestamp, message: message ?? {} };
+    return (await timeSlicer.finish(search(searched))) === true;
   };
 }

@@ -9,6 +9,7 @@ import type { QueryOf, QueryResults, TopicSelection } from '../queries/partition
 import {
   buildPage,
   isPageFull,
+  listingEndOf,
   type QuerySource,
   readAtOnce,
   topicIn,
@@ -28,7 +29,8 @@ export async function readTopicPage(
   const { topic, until } = query;
   const isWanted = wantedBy(query, source);
   const { unorderedTimeRanges } = topicIn(source, topic);
-  return buildPage(await startOf(source, query, query.from), until, async (from, page) => {
+  const start = await startOf(source, query, query.from);
+  const built = await buildPage<ReadRow>(start, until, async (from, page) => {
     const run = await offsetsFrom(source, topic, from, readAtOnce.rows);
     if (run === undefined) {
       return undefined;
@@ -50,6 +52,7 @@ export async function readTopicPage(
     }
     return next;
   });
+  return { ...built, end: listingEndOf(source) };
 }
 
 /** The first offset at or after `from` that may have a selected message. */

@@ -47,12 +47,14 @@ import { decodeFinishedPage, type FinishedJobs } from './job-result-encoding.ts'
 import type {
   CountOptions,
   DeleteMatchesOptions,
+  DeleteMatchesResult,
   Matches,
   PostponeOptions,
 } from './message-search-actions.ts';
 import {
   GroupMessages,
   type RetryOptions,
+  type RetryResult,
   type SearchOptions,
   type TakeBackOptions,
 } from './receive-settle-browse-calls.ts';
@@ -400,7 +402,7 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
    * Makes messages that wait for a retry ready now: all, or those chosen by `ids` or `search`.
    * Attempts are kept.
    */
-  retry(options?: RetryOptions): Promise<{ retried: number }> {
+  retry(options?: RetryOptions): Promise<RetryResult> {
     return this.#groups.messages.retry(this.name, options);
   }
 
@@ -434,9 +436,9 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
 
   /**
    * Deletes the messages that `countMatches` has found. Those that are leased or in another state
-   * by now stay.
+   * by now stay, and so do those whose payload the search could not read.
    */
-  deleteMatches(matches: Matches, options?: DeleteMatchesOptions): Promise<{ deleted: number }> {
+  deleteMatches(matches: Matches, options?: DeleteMatchesOptions): Promise<DeleteMatchesResult> {
     return this.#groups.messages.matches.delete(this.name, matches, options);
   }
 

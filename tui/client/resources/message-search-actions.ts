@@ -8,6 +8,8 @@ import type {
   RetryPostponedResult,
 } from '../../../proto/http/search-matches.ts';
 import { limits } from '../../../proto/limits.ts';
+import { sumIfKnown } from '../../../proto/shared/sum.ts';
+import { readsPayload, termsOf } from '../../../proto/shared/text/search/search-term.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { printRejection } from '../safe-callbacks.ts';
 import { encodeJson } from '../send/encode-json.ts';
@@ -53,12 +55,31 @@ export interface CountOptions extends CallOptions {
   readonly onLooked?: ((count: number) => void) | undefined;
 }
 
+/** The part of a result that says what a search has left out. */
+export interface Unexamined {
+  /**
+   * The number of messages that might match, but whose payload the search cannot read. They are
+   * left as they are. Absent without a search, or if a node is too old to count them.
+   */
+  readonly unexamined?: number;
+}
+
+/** Adds up the unexamined messages of pages or results. */
+export function addUnexamined(sum: Unexamined, page: Unexamined): Unexamined {
+  const unexamined = sumIfKnown(sum.unexamined, page.unexamined);
+  return unexamined === undefined ? {} : { unexamined };
+}
+
+export interface DeleteMatchesResult extends Unexamined {
+  readonly deleted: number;
+}
+
 /** The messages that a search has counted. */
-export interface Matches {
+export interface Matches extends Unexamined {
   readonly search: string;
   readonly state: DeleteMatchesRequest['state'];
   readonly count: number;
-  /** The number of messages that were examined. */
+  /** The number of messages that were scanned. */
   readonly looked: number;
   /** The ids of the matches, as the node has listed them. */
   readonly pages: readonly MatchesPage[];
@@ -154,15 +175,17 @@ export class GroupMatches {
     const pages: MatchesPage[] = [];
     let count = 0;
     let looked = 0;
+    let unread: Unexamined = { unexamined: 0 };
     for await (const page of matchPages(this.idReader(group, { state, search }, options))) {
       if (page.ids.length > 0) {
         pages.push(page);
       }
       count += page.ids.length;
       looked += page.looked;
+      unread = addUnexamined(unread, page);
       printRejection('onLooked', onLooked?.(looked));
     }
-    return { search, state, count, looked, pages };
+    return { search, state, count, looked, ...unread, pages };
   }
 
   /** Deletes the messages that `count` has found. See `GroupClient.deleteMatches`. */
@@ -170,14 +193,15 @@ export class GroupMatches {
     group: string,
     matches: Matches,
     given: DeleteMatchesOptions = {},
-  ): Promise<{ deleted: number }> {
+  ): Promise<DeleteMatchesResult> {
     const { onProgress, signal, ...options } = knownOptions(given, deleteUsage);
     if (!Array.isArray(matches?.pages)) {
       throw new ChasquiError('invalid_request', {
         detail: 'Write deleteMatches(await queue.countMatches(search)).',
       });
     }
-    const { search, state, pages } = matches;
+    const { search, state, pages, unexamined } = matches;
+    mustExcludeUnreadable(matches);
     const newestAt = pages.reduce(
       (newest, page) => (page.newestAt > newest ? page.newestAt : newest),
       '',
@@ -198,7 +222,7 @@ export class GroupMatches {
       tried += ids.length;
       printRejection('onProgress', onProgress?.({ deleted, tried }));
     }
-    return { deleted };
+    return { deleted, ...(unexamined !== undefined && { unexamined }) };
   }
 
   /** Makes the matches of a search wait. See `GroupClient.postpone`. */
@@ -262,6 +286,16 @@ export class GroupMatches {
       printRejection('onRetried', onRetried?.(retried));
     }
     return { retried };
+  }
+}
+
+/** Refuses the matches of a node that lets a negated term match each payload that it cannot read. */
+function mustExcludeUnreadable({ search, pages }: Matches): void {
+  const term = termsOf(search).find((each) => each.isInverse && readsPayload(each));
+  if (term !== undefined && pages.some(({ unexamined }) => unexamined === undefined)) {
+    throw new ChasquiError('upgrade_needed', {
+      detail: `Nothing was deleted: on an older node, ${term.text} also matches compressed and binary payloads. Upgrade all nodes, or search without that term.`,
+    });
   }
 }
 

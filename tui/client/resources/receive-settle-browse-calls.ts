@@ -36,7 +36,12 @@ import {
   refuseUnknownOptions,
 } from '../unknown-option-checks.ts';
 import { recordAcks } from '../worker/self-settled-jobs.ts';
-import { GroupMatches, matchPages } from './message-search-actions.ts';
+import {
+  addUnexamined,
+  GroupMatches,
+  matchPages,
+  type Unexamined,
+} from './message-search-actions.ts';
 import { warnOfRefusedHolds } from './nack-hold-warnings.ts';
 
 export interface SearchOptions extends CallOptions {
@@ -49,6 +54,10 @@ export interface SearchOptions extends CallOptions {
 export interface TakeBackOptions extends CallOptions {
   /** Takes the message back only if this attempt still runs. The first attempt is 1. */
   readonly attempt?: number | undefined;
+}
+
+export interface RetryResult extends Unexamined {
+  readonly retried: number;
 }
 
 export interface RetryOptions extends RetryRequest, CallOptions {
@@ -348,7 +357,7 @@ export class GroupMessages {
   }
 
   /** Makes retrying messages ready now: those in `ids`, those that `search` finds, or all. */
-  async retry(group: string, given: RetryOptions = {}): Promise<{ retried: number }> {
+  async retry(group: string, given: RetryOptions = {}): Promise<RetryResult> {
     const { ids, search, delayed, postponed, onRetried, ...options } = knownOptions(
       given,
       retryUsage,
@@ -380,13 +389,15 @@ export class GroupMessages {
       options,
     );
     let retried = 0;
+    let unread: Unexamined = { unexamined: 0 };
     for await (const page of ids ? [{ ids }] : matchPages(read)) {
+      unread = addUnexamined(unread, page as Unexamined);
       for (let start = 0; start < page.ids.length; start += limits.settleMax) {
         retried += (await ask(page.ids.slice(start, start + limits.settleMax))).retried;
         printRejection('onRetried', onRetried?.(retried));
       }
     }
-    return { retried };
+    return { retried, ...unread };
   }
 
   #recordPartition(group: string, messageId: string | undefined): void {

@@ -1,7 +1,12 @@
 import { sleep } from '../transport/timers.ts';
 import { callOptions, knownOptions, type MethodUsage } from '../unknown-option-checks.ts';
 import type { Groups } from './groups.ts';
-import { matchPages, type PageRequest } from './message-search-actions.ts';
+import {
+  addUnexamined,
+  matchPages,
+  type PageRequest,
+  type Unexamined,
+} from './message-search-actions.ts';
 import { type JobClock, retryDuringOutage, waitUntil } from './retry-during-outage.ts';
 
 /** A redrive with a rate sizes its batches for about this many calls per second. */
@@ -30,7 +35,7 @@ const usage: MethodUsage<RedriveOptions> = {
 };
 
 /** The progress of a redrive. */
-export interface RedriveStep {
+export interface RedriveStep extends Unexamined {
   readonly redriven: number;
   /**
    * The unique jobs among them that run without their dedup id, because another job has it.
@@ -84,7 +89,7 @@ export async function* redriveDeadLetters(
 type Redriven = Pick<RedriveStep, 'redriven' | 'withoutId'>;
 
 /** The ids of some matches, and the number of messages that were examined to find them. */
-interface IdPage {
+interface IdPage extends Unexamined {
   readonly ids: readonly string[];
   readonly looked: number;
 }
@@ -113,8 +118,16 @@ export async function* redriveAtRate(
   let nextBatchAt = clock.now();
   let done: Redriven = { redriven: 0 };
   let scannedBefore = 0;
-  const progress = (looked: number) => ({ ...done, looked, total: Math.max(total, looked) });
-  for await (const { ids, looked } of pages) {
+  let unread: Unexamined = { unexamined: 0 };
+  const progress = (looked: number) => ({
+    ...done,
+    ...unread,
+    looked,
+    total: Math.max(total, looked),
+  });
+  for await (const page of pages) {
+    const { ids, looked } = page;
+    unread = addUnexamined(unread, page);
     for (let start = 0; start < ids.length; start += batchSize) {
       await waitUntil(clock, nextBatchAt);
       if (!clock.isWanted()) {

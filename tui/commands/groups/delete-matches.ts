@@ -9,7 +9,13 @@ import { ProgressLine } from '../print/progress-line.ts';
 import { printNoMatchAdvice } from '../print/search-with-progress.ts';
 import { countMatches, requiredSearch } from './count-matches.ts';
 import type { GroupKind } from './group-kind.ts';
-import { warnIneffectiveTerms, withIneffectiveTerms } from './search-term-warnings.ts';
+import {
+  type UnexaminedField,
+  unexaminedField,
+  warnIneffectiveTerms,
+  withIneffectiveTerms,
+  withUnexamined,
+} from './search-term-warnings.ts';
 
 /**
  * The messages that `delete --search` is for. `args` is the object that its question and its run
@@ -21,7 +27,7 @@ interface Selection extends Pick<Matches, 'search' | 'state'> {
   readonly yes: boolean;
 }
 
-export interface DeletedMatches extends Pick<Matches, 'state'> {
+export interface DeletedMatches extends Pick<Matches, 'state'>, UnexaminedField {
   readonly name: string;
   readonly matched: number;
   readonly deleted: number;
@@ -84,10 +90,11 @@ export async function deletionQuestion(
   selection: Selection,
   context: CommandContext,
 ) {
-  const { count, looked } = await matchesOf(kind, selection, context);
+  const matches = await matchesOf(kind, selection, context);
+  const { count, looked } = matches;
   const found = `${thousandsText(count)} of ${commaCountText(looked, nounOf(selection.state))} match.`;
   const { name } = selection.args;
-  const asked = `${found} Delete them from ${kind.word} ${name}?`;
+  const asked = `${withUnexamined(found, unexaminedField(matches))} Delete ${matches.unexamined === 0 ? 'them' : 'the matches'} from ${kind.word} ${name}?`;
   const question = await withIneffectiveTerms(kind, { ...selection, name }, context, asked);
   const examples = context.screen ? await exampleLines(kind, selection, context) : [];
   return [question, ...examples].join('\n');
@@ -161,13 +168,19 @@ export async function deleteMatches(
     context.note(`${soFar()}; ${rest}.`);
     throw error;
   }
-  return { name, state, matched: matches.count, deleted } satisfies DeletedMatches;
+  return {
+    name,
+    state,
+    matched: matches.count,
+    deleted,
+    ...unexaminedField(matches),
+  } satisfies DeletedMatches;
 }
 
-export function deletedText({ state, matched, deleted }: DeletedMatches): string {
+export function deletedText({ state, matched, deleted, ...rest }: DeletedMatches): string {
   const left =
     matched > deleted
       ? ` ${thousandsText(matched - deleted)} had left that state since the count.`
       : '';
-  return `${commaCountText(deleted, nounOf(state))} deleted.${left}`;
+  return withUnexamined(`${commaCountText(deleted, nounOf(state))} deleted.${left}`, rest);
 }

@@ -92,7 +92,9 @@ test('delete --search deletes the matches in one state, and no running job', () 
     const [running, dead] = succeeded(await rig.run('queue receive q --count 2')).rows;
     succeeded(await rig.run(['queue', 'reject', 'q', dead.lease]));
     const ran = succeeded(await rig.run('queue delete q --search json.project:7 --yes'));
-    assert.equal(ran.rows, [{ name: 'q', state: 'ready', matched: 1_998, deleted: 1_998 }]);
+    assert.equal(ran.rows, [
+      { name: 'q', state: 'ready', matched: 1_998, deleted: 1_998, unexamined: 0 },
+    ]);
     assert.is(ran.err.match(/"project":7/g)?.length, 3);
     assert.is(
       succeeded(await rig.run('queue delete q --search json.project:7 --state dead --yes')).rows[0]

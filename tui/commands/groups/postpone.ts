@@ -8,6 +8,7 @@ import {
   ruleSearchProblem,
   ruleSearchWarning,
 } from '../../../proto/shared/text/search/check-postpone-search.ts';
+import { readsPayload, termsOf } from '../../../proto/shared/text/search/search-term.ts';
 import type { Matches, Postponement } from '../../client/client.ts';
 import type { GroupDescription } from '../../operations/unsettled-count.ts';
 import {
@@ -31,7 +32,7 @@ import { needsPermission } from '../resource-commands.ts';
 import { countEachSearch, requiredSearch, requiredSearchOption } from './count-matches.ts';
 import type { GroupKind } from './group-kind.ts';
 import { expiryWarnings } from './postpone-expiry-warnings.ts';
-import { withIneffectiveTerms } from './search-term-warnings.ts';
+import { unexaminedField, withIneffectiveTerms, withUnexamined } from './search-term-warnings.ts';
 
 const rate: Option<string | undefined> = {
   describe: 'Matches run at most at this rate, such as 5/s or 30/m',
@@ -90,7 +91,7 @@ export const postpone = (kind: GroupKind) =>
       const searches = searchesOf(kind, options);
       const current = await kind.group(await context.client(), name).postponement(context.call);
       const ready = await countEachSearch(kind, { name, searches, state: 'ready' }, context);
-      const counts = countsText(ready, searches);
+      const counts = [countsText(ready, searches), ...unexaminedTexts(ready)].join(' ');
       const warnings = await warningsOf(kind, name, searches, context);
       if (isTimed(options)) {
         warnings.push(...(await expiryWarnings(kind, { name, searches, ready }, context)));
@@ -133,9 +134,9 @@ export const postpone = (kind: GroupKind) =>
         }),
       );
 
-      // This search comes after the rule, so that no match runs while a script waits for it.
-      if (printsWarnings && isTimed(options)) {
-        printWarnings(await expiryWarnings(kind, { name, searches }, context), context);
+      // These searches come after the rule, so that no match runs while a script waits for them.
+      if (printsWarnings) {
+        printWarnings(await warningsAfterRule(kind, { name, searches }, options, context), context);
       }
 
       const total = state.rule?.maxLeased ?? maxLeased;
@@ -196,6 +197,24 @@ function countsText(found: readonly Matches[], searches: readonly string[]): str
   const scanned = Math.max(size, ...found.map((matches) => matches.looked));
   const share = `${thousandsText(size)} of ${commaCountText(scanned, 'waiting message')}`;
   return `${share} match ${searches.join(' or ')}.`;
+}
+
+async function warningsAfterRule(
+  kind: GroupKind,
+  rule: { readonly name: string; readonly searches: readonly string[] },
+  conditions: PostponeConditions,
+  context: CommandContext,
+): Promise<string[]> {
+  const searches = rule.searches.filter((search) => termsOf(search).some(readsPayload));
+  const left = await countEachSearch(kind, { ...rule, searches, state: 'ready' }, context);
+  const expiry = isTimed(conditions) ? await expiryWarnings(kind, rule, context) : [];
+  return [...unexaminedTexts(left), ...expiry];
+}
+
+/** Says how many messages each search has left out. Equal sentences are said once. */
+function unexaminedTexts(found: readonly Matches[]): string[] {
+  const sentences = found.map((matches) => withUnexamined('', unexaminedField(matches)));
+  return [...new Set(sentences)].filter(Boolean);
 }
 
 /** Warns of terms that may not select what was meant, and of a limit that the matches will fill. */

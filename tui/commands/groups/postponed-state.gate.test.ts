@@ -34,7 +34,7 @@ test('the state postponed leaves out a delayed message, and the state scheduled 
     assert.is((await rowsOf('queue browse q --state scheduled')).length, 4);
 
     assert.equal(await rowsOf(`queue delete q ${search} --state postponed --yes`), [
-      { name: 'q', state: 'postponed', matched: 3, deleted: 3 },
+      { name: 'q', state: 'postponed', matched: 3, deleted: 3, unexamined: 0 },
     ]);
     const [left] = await rowsOf('queue browse q --state scheduled');
     assert.is(left.payload.reminder, 1);

@@ -1,6 +1,12 @@
 import { limits } from '../../../proto/limits.ts';
 import { parseRatePerSecond } from '../../../proto/shared/text/parse-rate.ts';
-import type { Matches, RedriveResult, RedriveStep, RetryOptions } from '../../client/client.ts';
+import type {
+  Matches,
+  RedriveResult,
+  RedriveStep,
+  RetryOptions,
+  Unexamined,
+} from '../../client/client.ts';
 import type { GroupMessages } from '../../client/internal.ts';
 import { countText } from '../../text/number-text.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
@@ -12,7 +18,13 @@ import { printNoMatchAdvice } from '../print/search-with-progress.ts';
 import { needsPermission } from '../resource-commands.ts';
 import { narrowingSearchOption } from './count-matches.ts';
 import type { GroupKind } from './group-kind.ts';
-import { warnIneffectiveTerms, withIneffectiveTerms } from './search-term-warnings.ts';
+import {
+  type UnexaminedField,
+  unexaminedField,
+  warnIneffectiveTerms,
+  withIneffectiveTerms,
+  withUnexamined,
+} from './search-term-warnings.ts';
 import { dedupIdsWarning, warnOfTakenIds } from './taken-dedup-id-warnings.ts';
 
 const rate: Option<number | undefined> = {
@@ -29,6 +41,8 @@ const rate: Option<number | undefined> = {
     return perSecond;
   },
 };
+
+type Redriven = RedriveResult & UnexaminedField & { readonly name: string };
 
 export const redrive = (kind: GroupKind) =>
   defineCommand({
@@ -57,9 +71,11 @@ export const redrive = (kind: GroupKind) =>
       return `${lead}Redrive ${countText(count, 'dead letter')} of ${name}?`;
     },
     view: () =>
-      text(
-        ({ name, redriven, withoutId }: RedriveResult & { readonly name: string }) =>
+      text(({ name, redriven, withoutId, ...rest }: Redriven) =>
+        withUnexamined(
           `${countText(redriven, 'dead letter')} of ${kind.word} ${name} ready again${withoutId ? `, ${withoutId} without a dedup id` : ''}.`,
+          rest,
+        ),
       ),
     async run({ args: { name, id: ids }, options: { rate: perSecond, search }, context }) {
       if (search !== undefined && ids.length > 0) {
@@ -79,7 +95,7 @@ export const redrive = (kind: GroupKind) =>
         const steps = kind
           .group(client, name)
           .redriveAtRate({ ids: named, search, perSecond, signal });
-        const result = await followRedrive(steps, ids, context);
+        const result = await followRedrive(steps, { ids, search }, context);
         if (result.redriven === 0) {
           await printNoMatchAdvice(context, search, (page) =>
             messages.browse(name, { ...page, state: 'dead' }, context.call),
@@ -133,9 +149,8 @@ export const retry = (kind: GroupKind) =>
       return warning === '' ? undefined : `${warning} Retry the matches in ${name} now?`;
     },
     view: () =>
-      text(
-        ({ retried }: { readonly retried: number }) =>
-          `${countText(retried, 'message')} ready now.`,
+      text(({ retried, ...rest }: { readonly retried: number } & UnexaminedField) =>
+        withUnexamined(`${countText(retried, 'message')} ready now.`, rest),
       ),
     async run({ args: { name, id }, options: { search, delayed, postponed }, context }) {
       checkChoices(Number(search !== undefined) + Number(id.length > 0), { delayed, postponed });
@@ -145,7 +160,7 @@ export const retry = (kind: GroupKind) =>
       }
       const state = retriedState(delayed);
       await warnIneffectiveTerms(kind, { name, search, state }, context);
-      const retried = await followRetry(
+      const { retried, ...rest } = await followRetry(
         group,
         { ids: id.length > 0 ? id : undefined, search, delayed },
         context,
@@ -158,7 +173,7 @@ export const retry = (kind: GroupKind) =>
       if (retried < Math.max(1, id.length)) {
         context.note('Delayed and postponed messages need --delayed, and dead letters redrive.');
       }
-      return { name, retried };
+      return { name, retried, ...(search !== undefined && unexaminedField(rest)) };
     },
   });
 
@@ -184,7 +199,7 @@ async function followRetry(
         progress.show(count, Math.max(total, count), soFar());
       }
     };
-    return (await group.retry({ ...context.call, ...options, onRetried })).retried;
+    return await group.retry({ ...context.call, ...options, onRetried });
   } catch (error) {
     if (retried > 0) {
       context.note(`${soFar()}; the others are as they were.`);
@@ -195,7 +210,7 @@ async function followRetry(
 
 async function retryPostponed(group: Group, context: CommandContext): Promise<number> {
   const { postponed, rule } = await group.postponement(context.call);
-  const retried = await followRetry(group, { postponed: true }, context, postponed);
+  const { retried } = await followRetry(group, { postponed: true }, context, postponed);
   if (rule !== undefined) {
     context.note('The rule has ended.');
   }
@@ -227,9 +242,10 @@ async function redriveAtOnce(
  */
 async function followRedrive(
   steps: AsyncIterable<RedriveStep>,
-  ids: readonly string[],
+  { ids, search }: { readonly ids: readonly string[]; readonly search: string | undefined },
   context: CommandContext,
-): Promise<RedriveResult> {
+): Promise<RedriveResult & UnexaminedField> {
+  let last: Unexamined = { unexamined: 0 };
   let redriven = 0;
   let withoutId = 0;
   let scanned = 0;
@@ -237,13 +253,18 @@ async function followRedrive(
   try {
     using progress = new ProgressLine(context);
     for await (const step of steps) {
+      last = step;
       redriven = step.redriven;
       withoutId = step.withoutId ?? 0;
       progress.show(step.looked, step.total, soFar(), ids.slice(scanned, step.looked));
       scanned = step.looked;
     }
     context.signal.throwIfAborted();
-    return { redriven, ...(withoutId > 0 && { withoutId }) };
+    return {
+      redriven,
+      ...(withoutId > 0 && { withoutId }),
+      ...(search !== undefined && unexaminedField(last)),
+    };
   } catch (error) {
     if (redriven > 0 || context.signal.aborted) {
       context.note(`${soFar()}; the others are as they were.`);

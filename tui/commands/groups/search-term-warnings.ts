@@ -1,7 +1,9 @@
+import type { Unexamined } from '../../client/client.ts';
 import {
   ineffectiveTermsText,
   type SearchedGroup,
 } from '../../operations/messages/ineffective-search-terms.ts';
+import { commaCountText } from '../../text/number-text.ts';
 import type { CommandContext } from '../command.ts';
 import type { GroupKind } from './group-kind.ts';
 
@@ -34,4 +36,25 @@ export async function warnIneffectiveTerms(
   if (warning !== '') {
     context.note(warning);
   }
+}
+
+/** The part of a command's result that counts the unexamined messages. Null is an unknown count. */
+export interface UnexaminedField {
+  readonly unexamined?: number | null;
+}
+
+export const unexaminedField = ({ unexamined }: Unexamined): UnexaminedField => ({
+  unexamined: unexamined ?? null,
+});
+
+/** Adds to a sentence how many messages its search has left out. */
+export function withUnexamined(sentence: string, { unexamined = 0 }: UnexaminedField): string {
+  if (unexamined === 0) {
+    return sentence;
+  }
+  const addition =
+    unexamined === null
+      ? 'An older node does not say how many it could not examine.'
+      : `Could not examine ${commaCountText(unexamined, 'message')}: a search cannot read such payloads.`;
+  return `${sentence} ${addition}`.trimStart();
 }

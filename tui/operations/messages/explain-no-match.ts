@@ -46,7 +46,10 @@ export async function explainNoMatch(
       return `No message has the field ${jsonField(path)}. ${fieldsText(sample)}`;
     }
   }
-  return undefined;
+  const hasJsonTerm = termsOf(search).some(({ field }) => jsonPathOf(field)?.length);
+  return hasJsonTerm && payloadJson(payloadBytes(sample)) === undefined
+    ? 'The first payload is not JSON, and a json. term matches only JSON.'
+    : undefined;
 }
 
 const isAboutPayload = ({ field }: ParsedTerm): boolean =>

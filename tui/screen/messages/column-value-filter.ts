@@ -4,7 +4,6 @@ import type { List } from '../lists/list.ts';
 import type { ScreenAction } from '../page.ts';
 import { justify, type Line, lineWidth, span } from '../terminal/styled-line.ts';
 import { truncateText } from '../terminal/text-width.ts';
-import { notSearchedText, otherSearchText } from './decoded-search-guard.ts';
 import type { ShownMessage } from './message-model.ts';
 import { fieldColumn, type MessageColumn } from './payload-columns.ts';
 import {
@@ -15,6 +14,7 @@ import {
   isEncoded,
   jsonOf,
 } from './payload-rendering.ts';
+import { notSearchedText } from './search-field-resolver.ts';
 
 const nameOf = ({ field, title }: MessageColumn): string => field || title;
 const isSame = (a: MessageColumn, b: MessageColumn | undefined): boolean =>
@@ -143,7 +143,7 @@ export class ColumnValueFilter {
   #filter(column: MessageColumn): void {
     const { selected, search } = this.#list;
     if (column.field !== undefined && decodedOf(selected!)?.content) {
-      throw new Error(`${notSearchedText} ${otherSearchText}`);
+      throw new Error(`${notSearchedText} Search by key or header.`);
     }
     const term = column.text(selected!) === '' ? undefined : column.term?.(selected!);
     if (term === undefined) {

@@ -54,9 +54,9 @@ test('a search on a decoded field says that it cannot work, and selects nothing 
     await ui.until(/No dead letter matches.*cannot see decoded fields/s);
 
     await ui.press('/!room:hall<enter>');
-    await ui.until(/would match every decoded message/);
+    await ui.until(/!json\.room:hall/);
     await ui.press('<ctrl-x>');
-    await ui.until(/✖.*decoded\.json/);
+    await ui.until(/0 of 1 dead letter match\. Could not examine 1 message/);
     assert.equal(await readyAndDead(client), [0, 1]);
   }));
 

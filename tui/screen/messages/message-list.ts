@@ -21,7 +21,6 @@ import { clickable, type Line, lineText, lineWidth, span } from '../terminal/sty
 import type { StyleToken } from '../terminal/theme.ts';
 import { ColumnValueFilter } from './column-value-filter.ts';
 import { decodeActions } from './decode-action.ts';
-import { refusalOfSearch } from './decoded-search-guard.ts';
 import { historyLines } from './message-history.ts';
 import {
   type MessageActions,
@@ -145,8 +144,7 @@ export class MessageList extends List<ShownMessage> {
 
   /** Reads the rows, and lets the screen decode their payloads. */
   #readRows(query: Parameters<MessageListSpec['rows']>[0]): PollResult<readonly ShownMessage[]> {
-    const error = refusalOfSearch(query.search);
-    const polled = error ? { value: undefined, error } : this.#spec.rows(query);
+    const polled = this.#spec.rows(query);
 
     const rows = polled.value ?? [];
     if (rows !== this.#preparedRows) {

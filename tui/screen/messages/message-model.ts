@@ -120,6 +120,7 @@ export function messageMatcher(search: string, now: number): (message: ShownMess
     headers = {},
     dedupId = '',
     bytes,
+    payloadDeleted,
   }) => {
     const named = Object.entries(headers).map(([name, value]) => ({ name, value }));
     const message = {
@@ -131,6 +132,6 @@ export function messageMatcher(search: string, now: number): (message: ShownMess
       headers: named,
       payload: bytes,
     };
-    return matches({ id, timestamp: Date.parse(publishedAt), message });
+    return matches({ id, timestamp: Date.parse(publishedAt), message, payloadDeleted });
   };
 }

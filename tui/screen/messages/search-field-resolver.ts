@@ -1,8 +1,14 @@
-import { guessJsonTerm, jsonField } from '../../../proto/shared/text/search/search-term.ts';
+import {
+  guessJsonTerm,
+  jsonField,
+  readsPayload,
+  termsOf,
+} from '../../../proto/shared/text/search/search-term.ts';
 import { type Line, span } from '../terminal/styled-line.ts';
-import { notSearchedText, searchesPayloads, withNegationsRefused } from './decoded-search-guard.ts';
 import type { ShownMessage } from './message-model.ts';
 import { fieldsOf, isEncoded, jsonFieldsOf } from './payload-rendering.ts';
+
+export const notSearchedText = 'A search cannot see decoded fields.';
 
 const fieldsMax = 200;
 /** The fields of a search that do not belong to the payload. */
@@ -37,7 +43,7 @@ export class SearchFieldResolver {
 
   /** The warning for a search that may miss decoded payloads. */
   warningFor(search: string): Line {
-    return this.#hasDecoded && searchesPayloads(search)
+    return this.#hasDecoded && termsOf(search).some(readsPayload)
       ? [span(`${notSearchedText} `, 'warn')]
       : [];
   }
@@ -58,11 +64,6 @@ export class SearchFieldResolver {
 
   /** Rewrites `customer.id:4711`, `order_id=42` and the like. Other terms stay as they are. */
   searchOf(typed: string): string {
-    const search = this.#withJsonTerms(typed);
-    return this.#hasDecoded ? withNegationsRefused(search) : search;
-  }
-
-  #withJsonTerms(typed: string): string {
     return typed.replace(termPattern, (term, not, quotedName, name, sign, value) => {
       if (quotedName !== undefined) {
         return (

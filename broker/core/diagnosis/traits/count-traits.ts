@@ -2,7 +2,14 @@
 // missing fields.
 import type { Steps } from '../../../../proto/shared/stepwise-work.ts';
 import { rangesOf } from './find-separating-ranges.ts';
-import { countHaving, isFieldTerm, type MessageTerms, rangeOf } from './trait-predicates.ts';
+import {
+  countHaving,
+  isFieldTerm,
+  isJsonTerm,
+  type MessageTerms,
+  needsJson,
+  rangeOf,
+} from './trait-predicates.ts';
 
 /** The counts by term. `limits` is set for a range: the number of limits that were tried. */
 type TraitCounts = Map<string, { suspected: number; others: number; limits?: number }>;
@@ -40,14 +47,16 @@ export function* countTraits(
     counts.set(isNumber, countOf(isNumber));
     presences.push(isNumber);
   }
+  const everyMessage = { suspected: suspected.length, others: others.length };
   for (const term of presences) {
     const count = counts.get(term)!;
     if (count.others < presentMin) {
       continue;
     }
+    const total = (needsJson(`!${term}`) && counts.get(isJsonTerm)) || everyMessage;
     counts.set(`!${term}`, {
-      suspected: suspected.length - count.suspected,
-      others: others.length - count.others,
+      suspected: total.suspected - count.suspected,
+      others: total.others - count.others,
     });
   }
   return counts;

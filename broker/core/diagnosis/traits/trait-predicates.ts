@@ -49,7 +49,8 @@ export function unpackTraits<Sampled extends Traits & { readonly sentAt: number 
  */
 export function hasTrait(term: string): (message: MessageTerms) => boolean {
   if (term.startsWith('!')) {
-    return lacksTrait(term.slice(1));
+    const lacks = lacksTrait(term.slice(1));
+    return needsJson(term) ? (message) => message.terms.has(isJsonTerm) && lacks(message) : lacks;
   }
   const [isPriority, priorityMax = 0] = priorityPattern.exec(term) ?? [];
   if (isPriority) {
@@ -63,6 +64,12 @@ export function hasTrait(term: string): (message: MessageTerms) => boolean {
   return ({ numbers }) =>
     numbers.get(field)?.some((one) => (sign === '<' ? one <= bound : one >= bound)) ?? false;
 }
+
+export const isJsonTerm = 'json:*';
+
+/** Whether a negated term matches only messages whose payload is JSON. */
+export const needsJson = (term: string): boolean =>
+  fieldOf(term).startsWith('json') && term !== `!${isJsonTerm}`;
 
 export function lacksTrait(term: string): (message: MessageTerms) => boolean {
   const has = hasTrait(term);

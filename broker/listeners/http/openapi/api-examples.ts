@@ -355,7 +355,7 @@ export const apiExamples = {
   RedriveRequest: { ids: ['7-1234'] },
   RetryRequest: { ids: ['7-1234'] },
   RetryResult: { retried: 1 },
-  MatchesPage: { ids: ['7-1234'], looked: 40, newestAt: at('09:00:00') },
+  MatchesPage: { ids: ['7-1234'], looked: 40, unexamined: 0, newestAt: at('09:00:00') },
   DeleteMatchesRequest: {
     state: 'ready',
     search: 'json.project:88213',

@@ -340,3 +340,7 @@ export function joinSearches(first: string, second: string): string {
   const isUnfinished = termsOf(first).some(({ value }) => value === undefined);
   return isUnfinished ? first : `${first} ${second}`;
 }
+
+/** Whether a term is a word or a `json.` term. */
+export const readsPayload = ({ field }: ParsedTerm): boolean =>
+  field === undefined || jsonPathOf(field.replace(/^exact\./i, '')) !== undefined;

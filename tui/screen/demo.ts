@@ -97,11 +97,7 @@ class Demo {
     })
       .finally(() => removeDemoResources(client, created, {}))
       .then(
-        () =>
-          activity.report(
-            'ok',
-            `Demo stopped.${created.length > 0 ? ' Its queues and topics are deleted.' : ''}`,
-          ),
+        () => activity.report('ok', 'Demo stopped. Its queues and topics are deleted.'),
         (error: unknown) => activity.report('error', `Demo stopped: ${errorText(error)}`),
       )
       .finally(() => {

@@ -74,7 +74,7 @@ test('the demo devices leave their latest reports as JSON', () =>
     await demo.ended;
   }));
 
-test('with --keep the demo data stays, also after the next demo', () =>
+test('with --keep the demo data stays, and the next demo says how to delete it', () =>
   withDemo('demo --keep', async ({ chasqui, demo, run }) => {
     demo.shell.interrupt();
     const { exitCode, err } = await demo.ended;
@@ -83,15 +83,31 @@ test('with --keep the demo data stays, also after the next demo', () =>
     const kept = await everything(chasqui);
     assert.is(kept.length, 11);
     assert.ok(kept.every((name) => name.startsWith('demo.')));
-    await chasqui.queues.remove('demo.mail');
+
+    const { error } = JSON.parse((await run('demo --json')).err);
+    for (const command of error.message.match(/(?<=chasqui )\w+ rm [\w.]*\w/g)) {
+      assert.is((await run(`${command} --yes`)).exitCode, 0, command);
+    }
     assert.is((await run('demo --for 50ms')).exitCode, 0);
+    assert.equal(await everything(chasqui), []);
+  }));
+
+test('the demo leaves a queue alone that has one of its names', () =>
+  withCommands(async ({ run }) => {
+    await run('queue create demo.orders');
+    await run('queue send demo.orders --lines -', { stdin: '1\n2\n3\n' });
+
+    const { exitCode, err } = await run('demo --for 1s');
+    assert.is.not(exitCode, 0);
+    assert.match(err, 'chasqui queue rm demo.orders');
+    const { rows } = await run('queue ls');
     assert.equal(
-      new Set(await everything(chasqui)),
-      new Set(kept.filter((name) => name !== 'demo.mail')),
+      rows.map(({ counts }) => [counts.accepted, counts.ready]),
+      [[3, 3]],
     );
   }));
 
-test('the demo continues when one of its resources is deleted', () =>
+test('the demo continues when one of its resources is deleted, and deletes no successor', () =>
   withDemo('demo', async ({ chasqui, demo }) => {
     await chasqui.queues.remove('demo.orders');
     await chasqui.subscriptions.remove('demo.alarms');
@@ -100,9 +116,11 @@ test('the demo continues when one of its resources is deleted', () =>
       const { counts } = await chasqui.queues.info('demo.thumbnails');
       return counts.accepted > accepted + 3;
     });
+    await chasqui.topics.create({ name: 'other' });
+    await chasqui.subscriptions.put('demo.alarms', { filter: 'other/#' });
     demo.shell.interrupt();
     assert.is((await demo.ended).exitCode, 130);
-    assert.equal(await everything(chasqui), []);
+    assert.equal(await everything(chasqui), ['other', 'demo.alarms']);
   }));
 
 test('with an MQTT address the devices are MQTT clients, and their token is revoked at the end', () =>

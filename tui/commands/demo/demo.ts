@@ -14,7 +14,7 @@ export const demo = defineCommand({
     'Makes a few queues, topics, subscriptions and a schedule whose names begin with demo., and sends and receives about 25 messages per second until Ctrl-C. Simulated devices publish to the topic demo.sensors.',
     'The traffic starts healthy. Then three things go wrong, one at a time: a customer floods demo.thumbnails, the orders of demo.orders in one currency fail, and one worker of demo.mail fails. chasqui why names each culprit.',
     'The demo prints each step, and the command that repairs it. After 90 seconds without a repair, it repairs the queue itself and goes on.',
-    'If a queue or topic with one of these names exists, the demo uses it and consumes its messages. When the demo stops, it deletes everything that it created, unless you give --keep.',
+    'The demo does not start if one of these names is taken. When the demo stops, it deletes everything that it created, unless you give --keep.',
   ].join('\n'),
   arguments: {},
   options: {

@@ -6,21 +6,21 @@ import { hasErrorCode } from '../has-error-code.ts';
 type DemoResource = readonly [
   kind: 'queues' | 'topics' | 'subscriptions' | 'schedules',
   name: string,
-  make: (client: Chasqui, call: CallOptions) => Promise<unknown>,
+  make: (client: Chasqui) => Promise<{ readonly createdAt: string }>,
 ];
 
 function queue(
   name: string,
   options: Omit<Parameters<Chasqui['queues']['create']>[0], 'name'>,
 ): DemoResource {
-  return ['queues', name, ({ queues }, call) => queues.create({ name, ...options }, call)];
+  return ['queues', name, ({ queues }) => queues.create({ name, ...options })];
 }
 
 function topic(name: string, partitions: number): DemoResource {
   return [
     'topics',
     name,
-    ({ topics }, call) => topics.create({ name, partitions, retentionMs: 3_600_000 }, call),
+    ({ topics }) => topics.create({ name, partitions, retentionMs: 3_600_000 }),
   ];
 }
 
@@ -29,7 +29,7 @@ function subscription(name: string, filter: string): DemoResource {
   return [
     'subscriptions',
     name,
-    (client, call) => client.subscriptions.put(name, { filter, ttlMs: 300_000 }, call),
+    (client) => client.subscriptions.put(name, { filter, ttlMs: 300_000 }),
   ];
 }
 
@@ -39,7 +39,7 @@ function schedule(name: string, queue: string, everyMs: number): DemoResource {
   return [
     'schedules',
     name,
-    ({ schedules }, call) => schedules.create(name, { queue, everyMs, message }, call),
+    ({ schedules }) => schedules.create(name, { queue, everyMs, message }),
   ];
 }
 
@@ -61,49 +61,77 @@ const resources: readonly DemoResource[] = [
   subscription('demo.alarms', 'demo.sensors/+/alarm'),
 ];
 
-/**
- * Creates the missing demo resources and returns them. Throws before it creates any if another user
- * has one that the caller may not consume.
- */
-export async function createDemoResources(
-  client: Chasqui,
-  call: CallOptions,
-): Promise<readonly DemoResource[]> {
-  const missing: DemoResource[] = [];
-  for (const resource of resources) {
+/** A resource that this demo has created. Its date tells it from a later one of the same name. */
+interface CreatedResource {
+  readonly resource: DemoResource;
+  readonly createdAt: string;
+}
+
+const nouns = { queues: 'queue', topics: 'topic', subscriptions: 'sub', schedules: 'schedule' };
+
+function findResource(client: Chasqui, [kind, name]: DemoResource, call: CallOptions) {
+  const asked =
+    kind === 'schedules' ? client.schedules.get(name, call) : client[kind].info(name, call);
+  return asked.catch((error: unknown) =>
+    isMissingResource(error) ? undefined : Promise.reject(error),
+  );
+}
+
+/** Throws if one of the demo's names is taken. The demo would consume that queue's messages. */
+async function requireFreeNames(client: Chasqui, call: CallOptions): Promise<void> {
+  const removals: string[] = [];
+  for (const resource of resources.toReversed()) {
     const [kind, name] = resource;
-    const asked =
-      kind === 'schedules' ? client.schedules.get(name, call) : client[kind].info(name, call);
-    const found = await asked.catch((error: unknown) =>
-      isMissingResource(error) ? undefined : Promise.reject(error),
-    );
-    if (found === undefined) {
-      missing.push(resource);
-    } else if ('foreign' in found && found.foreign) {
+    const found = await findResource(client, resource, call);
+    if (found && 'foreign' in found && found.foreign) {
       const detail = `The demo needs ${name}, which belongs to ${found.owner}. Ask ${found.owner} to stop the demo, or to delete what it has left.`;
       throw new ChasquiError('forbidden', { detail });
     }
+    if (found) {
+      removals.push(`chasqui ${nouns[kind]} rm ${name}`);
+    }
   }
-
-  for (const [, , make] of missing) {
-    await make(client, call);
+  if (removals.length > 0) {
+    const detail = `The demo uses only what it creates, and some of its names are taken. Stop any other demo, or delete what you no longer need: ${removals.join('; ')}`;
+    throw new ChasquiError('invalid_request', { detail });
   }
-  return missing;
 }
 
-/**
- * Removes resources in reverse order, so subscriptions go before their topics. Ignores missing
- * resources.
- */
+/** Creates all resources of the demo, or none. */
+export async function createDemoResources(
+  client: Chasqui,
+  call: CallOptions,
+): Promise<readonly CreatedResource[]> {
+  await requireFreeNames(client, call);
+
+  const created: CreatedResource[] = [];
+  try {
+    for (const resource of resources) {
+      call.signal?.throwIfAborted();
+      // A call that has started must finish, so that its resource is known.
+      const { createdAt } = await resource[2](client);
+      created.push({ resource, createdAt });
+    }
+  } catch (error) {
+    await removeDemoResources(client, created, {}).catch(() => {});
+    throw error;
+  }
+  return created;
+}
+
+/** Removes the resources that still exist, in reverse order: subscriptions before their topics. */
 export async function removeDemoResources(
   client: Chasqui,
-  made: readonly DemoResource[],
+  created: readonly CreatedResource[],
   call: CallOptions,
 ): Promise<void> {
-  for (const [kind, name] of made.toReversed()) {
-    await client[kind]
-      .remove(name, call)
-      .catch((error: unknown) => isMissingResource(error) || Promise.reject(error));
+  for (const { resource, createdAt } of created.toReversed()) {
+    const [kind, name] = resource;
+    if ((await findResource(client, resource, call))?.createdAt === createdAt) {
+      await client[kind]
+        .remove(name, call)
+        .catch((error: unknown) => isMissingResource(error) || Promise.reject(error));
+    }
   }
 }
 

@@ -1,6 +1,6 @@
 import type { Tag } from 'cbor2';
 import { cbor } from './decoder-libraries.ts';
-import { decodingLimits } from './decoding-limits.ts';
+import { decodingLimits, ValueCounter } from './decoding-limits.ts';
 import { FloatSizes } from './shorten-float32.ts';
 import { MapEntries, writeJson } from './write-json.ts';
 
@@ -10,22 +10,28 @@ const bignumBytesMax = 128;
 /** The sizes of floats, by their first byte. */
 const floatBits: Readonly<Record<number, 32 | 64>> = { 250: 32, 251: 64 };
 
+/** The library counts an array as two levels. `writeJson` applies the exact limit. */
+const maxDepth = 3 * decodingLimits.depth;
+
 /** Decodes one CBOR value to JSON text. */
 export function cborToJson(bytes: Buffer): string {
+  const floats = scan(bytes);
   const value = cbor().decode(bytes, {
     // The library's own tag decoders build objects such as regular expressions.
     ignoreGlobalTags: true,
-    // The library counts an array as two levels. `writeJson` applies the exact limit.
-    maxDepth: 3 * decodingLimits.depth,
+    maxDepth,
     createObject: (pairs) => new MapEntries(pairs),
   });
-  return writeJson(value, simplified, floatSizesIn(bytes));
+  return writeJson(value, simplified, floats);
 }
 
-function floatSizesIn(bytes: Buffer): FloatSizes {
+/** Finds the sizes of the floats. Throws for too many values, before any of them is built. */
+function scan(bytes: Buffer): FloatSizes {
   const { SequenceEvents } = cbor();
   const floats = new FloatSizes();
-  for (const [, , value, at] of new SequenceEvents(bytes)) {
+  const values = new ValueCounter();
+  for (const [, , value, at] of new SequenceEvents(bytes, { maxDepth })) {
+    values.add();
     const bits = floatBits[bytes[at]!];
     if (bits !== undefined) {
       floats.add(value as number, bits);

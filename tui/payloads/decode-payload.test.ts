@@ -5,6 +5,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { DecodingChoice } from './decode-payload.ts';
 import { decodedText } from './decoded-text.ts';
+import { DecodingBudget } from './decoding-budget.ts';
 import {
   decodingLimits,
   failureReasonOf,
@@ -178,6 +179,33 @@ test('endless work is interrupted at the time limit', () => {
     () => runWithTimeLimit(endless, 1),
     (error: unknown) => failureReasonOf(error) === failureReasons.tooSlow,
   );
+});
+
+test('a small payload that expands to too many values is refused in each format', () => {
+  const count = decodingLimits.values + 1;
+  const length = count.toString(16).padStart(8, '0');
+  const cases = [
+    ['cbor', `9a${length}${'00'.repeat(count)}`, {}],
+    ['msgpack', `dd${length}${'80'.repeat(count)}`, {}],
+    ['protobuf', '0a00'.repeat(count), {}],
+    ['protobuf', '7a00'.repeat(count), { schema, messageType: 'Order' }],
+  ] as const;
+  for (const [format, bytes, choice] of cases) {
+    // A busy machine may reach the time limit first.
+    const reasons = new RegExp(`${failureReasons.tooManyValues}|${failureReasons.tooSlow}`);
+    assert.match(shown(gzipSync(hex(bytes)), format, choice), reasons);
+  }
+});
+
+test('a list stops decoding after a few slow payloads, but never after many quick ones', () => {
+  const decodedRows = (rowMs: number, length: number) => {
+    let now = 0;
+    const budget = new DecodingBudget(() => (now += rowMs));
+    const rows = Array.from({ length }, () => shown(samples.cborReading, 'cbor', { budget }));
+    return rows.filter((row) => row.startsWith('[CBOR]')).length;
+  };
+  assert.is(decodedRows(1_500, 20), 2);
+  assert.is(decodedRows(4, 1_000), 1_000);
 });
 
 test.run();

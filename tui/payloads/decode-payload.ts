@@ -10,6 +10,7 @@ import {
   type TypedPayload,
 } from './declared-format.ts';
 import { cbor, msgpack, protobuf, protojson } from './decoder-libraries.ts';
+import type { DecodingBudget } from './decoding-budget.ts';
 import { failureReasonOf, runWithTimeLimit } from './decoding-limits.ts';
 import { isJsonDocument } from './detect-text.ts';
 import { gunzip } from './gzip.ts';
@@ -24,6 +25,8 @@ export interface DecodingChoice {
   readonly format?: BinaryFormat | undefined;
   readonly schema?: ProtoSchema | undefined;
   readonly messageType?: string | undefined;
+  /** The budget of the list whose rows are decoded. */
+  readonly budget?: DecodingBudget | undefined;
 }
 
 /** The result of decoding. It has either `content` or `failure`. */

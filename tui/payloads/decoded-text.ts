@@ -9,7 +9,8 @@ import {
   resultText,
 } from '../text/payload-text.ts';
 import type { TypedPayload } from './declared-format.ts';
-import { type DecodingChoice, decodePayload, decodingText } from './decode-payload.ts';
+import { type DecodingChoice, decodePayload, decodingText, isEncoded } from './decode-payload.ts';
+import type { DecodingBudget } from './decoding-budget.ts';
 import { isText } from './detect-text.ts';
 
 type MessageJson = Payload & Pick<TypedPayload, 'headers' | 'size'>;
@@ -25,15 +26,19 @@ export function decodedText(message: MessageJson, choice: DecodingChoice = {}): 
   if (message.payloadBase64 === undefined) {
     return undefined;
   }
-  const original = Buffer.from(payloadBytes(message));
-  const decoded = decodePayload({ ...message, bytes: original }, choice);
-  if (decoded === undefined) {
+  const payload = { ...message, bytes: Buffer.from(payloadBytes(message)) };
+  if (!isEncoded(payload, choice)) {
     return undefined;
   }
 
-  const { bytes = original, isJson = false } = decoded.content ?? {};
-  const text = isJson ? compactJson(bytes.toString()) : textOrHex(bytes);
-  return `[${decodingText(decoded)}] ${text}`;
+  const decode = () => {
+    const decoded = decodePayload(payload, choice)!;
+    const { bytes = payload.bytes, isJson = false } = decoded.content ?? {};
+    const text = isJson ? compactJson(bytes.toString()) : textOrHex(bytes);
+    return `[${decodingText(decoded)}] ${text}`;
+  };
+  const text = choice.budget ? choice.budget.spend(decode) : decode();
+  return text ?? `[not decoded in this slow list; use message status] ${textOrHex(payload.bytes)}`;
 }
 
 function textOrHex(bytes: Buffer): string {
@@ -61,9 +66,9 @@ export function readableSummary(
 const knownResults = new WeakMap<ResultFields, string>();
 
 /** A job's result for display. It is decoded only if it states its format. */
-export function readableResult(result: ResultFields): string {
+export function readableResult(result: ResultFields, budget?: DecodingBudget): string {
   return knownResults.getOrInsertComputed(result, () => {
     const message = { contentType: result.resultContentType, payloadBase64: result.resultBase64 };
-    return readableSummary(message, {}, () => resultText(result));
+    return readableSummary(message, { budget }, () => resultText(result));
   });
 }

@@ -1,12 +1,14 @@
 import { runInNewContext } from 'node:vm';
 import { limits } from '../../proto/limits.ts';
-import { bytesText, durationText } from '../text/number-text.ts';
+import { bytesText, durationText, thousandsText } from '../text/number-text.ts';
 
 /** The limits for decoding one payload. */
 export const decodingLimits = {
   /** The size after decompression, and the size as JSON. */
   bytes: limits.payloadBytesMax,
   depth: 64,
+  /** Each value takes about a hundred bytes of memory, although one byte may encode it. */
+  values: 500_000,
   ms: 2_000,
 } as const;
 
@@ -14,11 +16,25 @@ export const decodingLimits = {
 export const failureReasons = {
   tooLarge: `it expands to more than ${bytesText(decodingLimits.bytes)}`,
   tooDeep: `it has more than ${decodingLimits.depth} levels`,
+  tooManyValues: `it has more than ${thousandsText(decodingLimits.values)} values`,
   tooSlow: `it takes longer than ${durationText(decodingLimits.ms)}`,
   cutShort: 'it ends too early',
   wrongSize: 'its size does not match its content',
   invalidString: 'a string is not UTF-8',
 } as const;
+
+/** Counts the values of one payload while they are read. */
+export class ValueCounter {
+  #count = 0;
+
+  /** Counts a value, and throws if there are too many. */
+  add(): void {
+    this.#count += 1;
+    if (this.#count > decodingLimits.values) {
+      throw new Error(failureReasons.tooManyValues);
+    }
+  }
+}
 
 /** Runs synchronous work, and interrupts it with an error at the time limit. */
 export function runWithTimeLimit<T>(work: () => T, ms: number = decodingLimits.ms): T {

@@ -1,7 +1,7 @@
 // Checks the lengths in MessagePack before the library reads it. The library allocates each array
 // by its stated length and has no depth limit, so a few damaged kilobytes could take all memory.
 import { isUtf8 } from 'node:buffer';
-import { decodingLimits, failureReasons } from './decoding-limits.ts';
+import { decodingLimits, failureReasons, ValueCounter } from './decoding-limits.ts';
 
 type Kind = 'bytes' | 'string' | 'extension' | 'array' | 'map';
 
@@ -36,14 +36,20 @@ const fixedSizes = [4, 8, 1, 2, 4, 8, 1, 2, 4, 8, 2, 3, 5, 9, 17];
 /** Gets the position of each complete value that is no array and no map. */
 type OnScalar = (at: number) => void;
 
-/** Throws unless the bytes are exactly one complete value within the depth limit. */
+/** Throws unless the bytes are exactly one complete value within the limits. */
 export function checkLengths(bytes: Buffer, onScalar: OnScalar): void {
-  if (endOfValue(bytes, 0, 0, onScalar) < bytes.length) {
+  if (endOfValue(bytes, 0, 0, { onScalar, values: new ValueCounter() }) < bytes.length) {
     throw new Error(failureReasons.wrongSize);
   }
 }
 
-function endOfValue(bytes: Buffer, at: number, depth: number, onScalar: OnScalar): number {
+interface Visitor {
+  readonly onScalar: OnScalar;
+  readonly values: ValueCounter;
+}
+
+function endOfValue(bytes: Buffer, at: number, depth: number, visitor: Visitor): number {
+  visitor.values.add();
   if (depth > decodingLimits.depth) {
     throw new Error(failureReasons.tooDeep);
   }
@@ -53,7 +59,7 @@ function endOfValue(bytes: Buffer, at: number, depth: number, onScalar: OnScalar
   if (kind === 'array' || kind === 'map') {
     let end = start;
     for (let left = kind === 'map' ? 2 * length : length; left > 0; left--) {
-      end = endOfValue(bytes, end, depth + 1, onScalar);
+      end = endOfValue(bytes, end, depth + 1, visitor);
     }
     return end;
   }
@@ -64,7 +70,7 @@ function endOfValue(bytes: Buffer, at: number, depth: number, onScalar: OnScalar
   if (kind === 'string' && !isUtf8(bytes.subarray(start, end))) {
     throw new Error(failureReasons.invalidString);
   }
-  onScalar(at);
+  visitor.onScalar(at);
   return end;
 }
 

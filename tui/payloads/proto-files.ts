@@ -1,9 +1,10 @@
 // Reads .proto files with their imports. The library's own loader reads only UTF-8, and looks for
 // an import only beside the importing file.
-import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { existsSync, realpathSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, resolve } from 'node:path';
 import type { IParserResult, Root } from 'protobufjs';
+import { readSmallFile } from '../../proto/shared/read-small-file.ts';
 import { fileTextOf } from '../../proto/shared/text/text-file.ts';
 import { protobuf, protobufDirectory } from './decoder-libraries.ts';
 
@@ -52,7 +53,7 @@ function realPathOf(typed: string): string {
 
 function parseFile(file: string, root: Root): IParserResult {
   try {
-    return protobuf().parse(fileTextOf(readFileSync(file)), root, { keepCase: true });
+    return protobuf().parse(fileTextOf(readSmallFile(file)), root, { keepCase: true });
   } catch (error) {
     const reason = (error as Error).message.slice(0, 200);
     throw new Error(`Cannot read ${file} as a .proto file: ${reason}.`);

@@ -45,6 +45,7 @@ test('a wrong file is refused with its name and its mistake', () => {
   assert.throws(() => onlyTypeOf(`${start}message A { int32 n; }`), /a\.proto.*line 2/);
   assert.throws(() => onlyTypeOf(`${start}message A { B b = 1; }`), /'B'.*Define or import it/);
   assert.throws(() => onlyTypeOf(start), /There is no message in/);
+  assert.throws(() => onlyTypeOf(Buffer.alloc(17 * 1024 * 1024, ' ')), /larger than 16 MiB/);
 });
 
 test('an unknown or missing type name is refused with the choices', () => {

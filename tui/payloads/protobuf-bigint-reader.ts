@@ -1,5 +1,6 @@
 import type { Reader } from 'protobufjs';
 import { protobuf } from './decoder-libraries.ts';
+import { ValueCounter } from './decoding-limits.ts';
 
 const varintBytesMax = 10;
 
@@ -27,14 +28,22 @@ const fromZigzag = (value: bigint): bigint => (value >> 1n) ^ -(value & 1n);
 /**
  * Creates a reader that keeps unknown fields, and returns 64-bit integers as bigints. The library's
  * own methods follow a global setting, with which a node in the same process makes them round.
+ * It counts each field and each 64-bit varint, because these take much memory.
  */
-export function createExactReader(bytes: Uint8Array): Reader {
+export function createExactReader(bytes: Uint8Array, values = new ValueCounter()): Reader {
   const reader: Reader = protobuf().Reader.create(bytes);
+  const counted =
+    <T>(read: () => T) =>
+    () => {
+      values.add();
+      return read();
+    };
   return Object.assign(reader, {
     discardUnknown: false,
-    uint64: () => readVarint(reader),
-    int64: () => BigInt.asIntN(64, readVarint(reader)),
-    sint64: () => fromZigzag(readVarint(reader)),
+    tag: counted(reader.tag.bind(reader)),
+    uint64: counted(() => readVarint(reader)),
+    int64: counted(() => BigInt.asIntN(64, readVarint(reader))),
+    sint64: counted(() => fromZigzag(readVarint(reader))),
     fixed64: () => readFixed64(reader),
     sfixed64: () => BigInt.asIntN(64, readFixed64(reader)),
   });

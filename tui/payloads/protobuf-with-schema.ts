@@ -2,6 +2,7 @@
 // rows would not share their columns, and a wrong message type would hide data.
 import type { Field, Type } from 'protobufjs';
 import { protobuf, protojson } from './decoder-libraries.ts';
+import { decodingLimits, failureReasons } from './decoding-limits.ts';
 import { createExactReader } from './protobuf-bigint-reader.ts';
 import { decodeWithoutSchema } from './protobuf-without-schema.ts';
 import { shortestFloat } from './shorten-float32.ts';
@@ -49,6 +50,10 @@ function fieldValue(field: Field, value: unknown): unknown {
   if (field.map) {
     const pairs = Object.entries(value as object);
     return new MapEntries(pairs.map(([key, item]) => [key, singleValue(field, item)]));
+  }
+  // The reader does not count the items of a packed list of small numbers.
+  if (field.repeated && (value as unknown[]).length > decodingLimits.values) {
+    throw new Error(failureReasons.tooManyValues);
   }
   return field.repeated
     ? (value as unknown[]).map((item) => singleValue(field, item))

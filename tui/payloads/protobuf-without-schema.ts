@@ -1,7 +1,7 @@
 // Reads Protobuf without a schema. The bytes have only the number and the wire type of each field.
 import type { Reader } from 'protobufjs';
 import { utf8Of } from '../text/payload-text.ts';
-import { decodingLimits, failureReasons } from './decoding-limits.ts';
+import { decodingLimits, failureReasons, ValueCounter } from './decoding-limits.ts';
 import { createExactReader, readFixed64, readVarint } from './protobuf-bigint-reader.ts';
 import { MapEntries } from './write-json.ts';
 
@@ -9,11 +9,22 @@ const wireTypes = { varint: 0, fixed64: 1, delimited: 2, groupStart: 3, groupEnd
 
 /** The fields of a message by their numbers. A number that repeats has a list. */
 export const decodeWithoutSchema = (bytes: Uint8Array): MapEntries =>
-  readFields(createExactReader(bytes), 0);
+  readMessage(bytes, { depth: 0, values: new ValueCounter() });
+
+/** The level of a message, and the values of the whole payload so far. */
+interface Nesting {
+  readonly depth: number;
+  readonly values: ValueCounter;
+}
+
+const deeper = ({ depth, values }: Nesting): Nesting => ({ depth: depth + 1, values });
+
+const readMessage = (bytes: Uint8Array, nesting: Nesting): MapEntries =>
+  readFields(createExactReader(bytes, nesting.values), nesting);
 
 /** Reads fields up to the end of the bytes, or of the group with the number `group`. */
-function readFields(reader: Reader, depth: number, group?: number): MapEntries {
-  if (depth === decodingLimits.depth) {
+function readFields(reader: Reader, nesting: Nesting, group?: number): MapEntries {
+  if (nesting.depth === decodingLimits.depth) {
     throw new Error(failureReasons.tooDeep);
   }
 
@@ -28,7 +39,7 @@ function readFields(reader: Reader, depth: number, group?: number): MapEntries {
     if (number === 0) {
       throw new Error('a field has the number 0');
     }
-    fields.getOrInsert(number, []).push(readValue(reader, number, wireType, depth));
+    fields.getOrInsert(number, []).push(readValue(reader, number, wireType, nesting));
   }
 
   return new MapEntries(
@@ -36,7 +47,7 @@ function readFields(reader: Reader, depth: number, group?: number): MapEntries {
   );
 }
 
-function readValue(reader: Reader, number: number, wireType: number, depth: number): unknown {
+function readValue(reader: Reader, number: number, wireType: number, nesting: Nesting): unknown {
   switch (wireType) {
     case wireTypes.varint:
       return readVarint(reader);
@@ -45,22 +56,22 @@ function readValue(reader: Reader, number: number, wireType: number, depth: numb
     case wireTypes.fixed64:
       return `0x${readFixed64(reader).toString(16).padStart(16, '0')}`;
     case wireTypes.delimited:
-      return delimitedValue(reader.bytes(), depth);
+      return delimitedValue(reader.bytes(), nesting);
     case wireTypes.groupStart:
-      return readFields(reader, depth + 1, number);
+      return readFields(reader, deeper(nesting), number);
     default:
       throw new Error(`field ${number} has the invalid wire type ${wireType}`);
   }
 }
 
 /** A length-delimited value as the first that fits: a line of text, a message, lines, or bytes. */
-function delimitedValue(bytes: Uint8Array, depth: number): unknown {
+function delimitedValue(bytes: Uint8Array, nesting: Nesting): unknown {
   const text = utf8Of(bytes);
   if (text !== undefined && !/\p{Cc}/u.test(text)) {
     return text;
   }
   try {
-    return readFields(createExactReader(bytes), depth + 1);
+    return readMessage(bytes, deeper(nesting));
   } catch {
     return text === undefined || /[^\P{Cc}\t\n\r]/u.test(text) ? bytes : text;
   }

@@ -1,6 +1,7 @@
 import { binaryFormats } from '../../payloads/declared-format.ts';
 import type { DecodingChoice } from '../../payloads/decode-payload.ts';
 import { readableSummary } from '../../payloads/decoded-text.ts';
+import { DecodingBudget } from '../../payloads/decoding-budget.ts';
 import { ProtoSchema } from '../../payloads/proto-schema.ts';
 import type { Payload } from '../../text/payload-text.ts';
 import { usageError } from '../command-error.ts';
@@ -36,8 +37,11 @@ export function decodingOf(options: DecodingValues): DecodingChoice {
 }
 
 /** The table column of payloads, decoded as the options say. */
-export function payloadColumn(options: DecodingValues): TableColumn<Payload> {
-  const decoding = decodingOf(options);
+export function payloadColumn(
+  options: DecodingValues,
+  budget = new DecodingBudget(),
+): TableColumn<Payload> {
+  const decoding = { ...decodingOf(options), budget };
   return { title: 'PAYLOAD', cell: (message) => readableSummary(message, decoding) };
 }
 

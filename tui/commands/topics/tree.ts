@@ -5,6 +5,7 @@ import { omitUndefined } from '../../operations/omit-undefined.ts';
 import { type PageRequest, paginate } from '../../operations/paginate.ts';
 import type { DecodingChoice } from '../../payloads/decode-payload.ts';
 import { readableSummary } from '../../payloads/decoded-text.ts';
+import { DecodingBudget } from '../../payloads/decoding-budget.ts';
 import { slowRateText } from '../../text/number-text.ts';
 import { type Payload, payloadText } from '../../text/payload-text.ts';
 import { incompleteText } from '../../text/routing-text.ts';
@@ -39,7 +40,7 @@ export const tree = defineCommand({
   client: true,
   stopsWithReader: true,
   view: (options) => {
-    const decoding = decodingOf(options);
+    const decoding = { ...decodingOf(options), budget: new DecodingBudget() };
     return table<AddressRow>('There are no addresses that you may read.', [
       { title: 'ADDRESS', cell: ({ depth, name }) => '  '.repeat(depth) + name },
       { title: 'LAST', cell: ({ lastAt = '' }) => lastAt },

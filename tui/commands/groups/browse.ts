@@ -2,18 +2,17 @@ import { jobNameOf } from '../../../proto/shared/text/job-name-header.ts';
 import type { BrowsedMessage, FinishedMessage, FinishedQuery } from '../../client/client.ts';
 import type { GroupDescription } from '../../operations/unsettled-count.ts';
 import { readableResult } from '../../payloads/decoded-text.ts';
+import { DecodingBudget } from '../../payloads/decoding-budget.ts';
 import { deadReasonText } from '../../text/message-event-text.ts';
 import { ageText } from '../../text/number-text.ts';
 import { defineCommand } from '../command.ts';
 import { searchOption } from '../common-options.ts';
 import { decodingOptions, payloadColumn } from '../messages/decoding-options.ts';
-import { choice, integer } from '../option.ts';
+import { choice } from '../option.ts';
 import { type TableColumn, table } from '../print/output-view.ts';
-import { searchWithProgress } from '../print/search-with-progress.ts';
+import { messageCountOption, searchWithProgress } from '../print/search-with-progress.ts';
 import type { GroupKind } from './group-kind.ts';
 import { reportOtherMatches } from './postponed-matches-hint.ts';
-
-const countDefault = 100;
 
 export const browse = (kind: GroupKind) =>
   defineCommand({
@@ -27,7 +26,7 @@ export const browse = (kind: GroupKind) =>
         'State of the messages; default ready. A retrying message is scheduled after a failure, and a postponed one by a rule. A blocking message delays the others of its key. Finished messages are acked, expired or dropped, and the newest come first',
       ),
       search: searchOption,
-      count: integer(`Maximum number to list; default ${countDefault}`),
+      count: messageCountOption,
       ...decodingOptions,
     },
     examples: [
@@ -43,14 +42,11 @@ export const browse = (kind: GroupKind) =>
         search === undefined
           ? `No message of this ${kind.word} is ${state}.`
           : `No ${state} message matches the search.`;
-      const columns = state === 'finished' ? finishedColumns : columnsOf(state);
-      return table(empty, [...(columns as TableColumn<Listed>[]), payloadColumn(options)]);
+      const budget = new DecodingBudget();
+      const columns = state === 'finished' ? finishedColumns(budget) : columnsOf(state);
+      return table(empty, [...(columns as TableColumn<Listed>[]), payloadColumn(options, budget)]);
     },
-    async *run({
-      args: { name },
-      options: { state = 'ready', search, count = countDefault },
-      context,
-    }) {
+    async *run({ args: { name }, options: { state = 'ready', search, count }, context }) {
       const groups = kind.calls(await context.client());
       let since: string | undefined;
       const askFinished = async (query: FinishedQuery) => {
@@ -118,10 +114,13 @@ const columnsOf = (state: keyof typeof stateColumns): TableColumn<BrowsedMessage
   ...lastColumns,
 ];
 
-const resultOf = ({ resultContentType = '', resultBase64 }: FinishedMessage): string =>
-  resultBase64 === undefined ? '' : readableResult({ resultContentType, resultBase64 });
+const resultOf = (
+  { resultContentType = '', resultBase64 }: FinishedMessage,
+  budget: DecodingBudget,
+): string =>
+  resultBase64 === undefined ? '' : readableResult({ resultContentType, resultBase64 }, budget);
 
-const finishedColumns: readonly TableColumn<FinishedMessage>[] = [
+const finishedColumns = (budget: DecodingBudget): TableColumn<FinishedMessage>[] => [
   ...firstColumns,
   {
     title: 'END',
@@ -132,7 +131,7 @@ const finishedColumns: readonly TableColumn<FinishedMessage>[] = [
     align: 'right',
     cell: ({ endedAt }) => (endedAt === undefined ? '' : `${ageText(endedAt)} ago`),
   },
-  { title: 'RESULT', isLeftOutIfEmpty: true, cell: resultOf },
+  { title: 'RESULT', isLeftOutIfEmpty: true, cell: (message) => resultOf(message, budget) },
   ...lastColumns,
 ];
 

@@ -1,4 +1,4 @@
-// `--saved`: sends a file of messages that the terminal UI has saved.
+// `--saved`: sends a file of messages from `browse`, `read` or the terminal UI.
 import { stat } from 'node:fs/promises';
 import { limits } from '../../../proto/limits.ts';
 import { copyHeadersOf } from '../../../proto/shared/moved-message-fields.ts';

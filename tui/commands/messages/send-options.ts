@@ -18,7 +18,7 @@ export const sendOptions = {
   }),
   saved: text(
     'file',
-    'Send a file of messages that the terminal UI has saved, without their dedup ids; - is stdin',
+    'Send a file of messages from browse, read or the terminal UI, without their dedup ids; - is stdin',
     { shellOnly: true },
   ),
   raw: flag('Send the payload as text, even when it is JSON, such as an id or a hash', {

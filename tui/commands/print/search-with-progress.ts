@@ -8,7 +8,14 @@ import {
 import { type PageRequest, paginate } from '../../operations/paginate.ts';
 import { countText } from '../../text/number-text.ts';
 import type { CommandContext } from '../command.ts';
+import { integer } from '../option.ts';
 import { ProgressLine } from './progress-line.ts';
+
+const terminalCount = 100;
+
+export const messageCountOption = integer(
+  `Maximum number to list; default ${terminalCount} on a terminal, and all in a file or a pipe`,
+);
 
 interface Search<Message> {
   readonly text: string | undefined;
@@ -21,11 +28,11 @@ interface Search<Message> {
 
 /**
  * Yields up to `count` messages, with a progress bar while pages come back empty. Returns whether
- * there are more.
+ * there are more. Without a count, only a terminal has a limit.
  */
 export async function* searchWithProgress<Message extends PayloadJson>(
   context: CommandContext,
-  count: number,
+  count: number | undefined,
   search: Search<Message>,
 ) {
   using progress = new ProgressLine(context);
@@ -51,7 +58,8 @@ export async function* searchWithProgress<Message extends PayloadJson>(
     }
     return page;
   };
-  const isMore = yield* paginate(count, 'messages', ask, limits.browsePayloadsMax);
+  const countMax = count ?? (context.shell.terminal.stdout ? terminalCount : Infinity);
+  const isMore = yield* paginate(countMax, 'messages', ask, limits.browsePayloadsMax);
   progress.clear();
   if (found === 0) {
     await printNoMatchAdvice(context, search.text, search.ask);

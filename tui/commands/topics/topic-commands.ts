@@ -33,7 +33,7 @@ import { type Argument, flag, integer, type Option, one, text as textOption } fr
 import { parseTimestamp, parseUnixTime } from '../parse/timestamp.ts';
 import { details, table, text } from '../print/output-view.ts';
 import { placementRows } from '../print/placement-rows.ts';
-import { searchWithProgress } from '../print/search-with-progress.ts';
+import { messageCountOption, searchWithProgress } from '../print/search-with-progress.ts';
 import { type CreatableKind, needsPermission, type ResourceKind } from '../resource-commands.ts';
 import { planDeletion } from './deletion-plan.ts';
 
@@ -200,8 +200,6 @@ export const clear = defineCommand({
   },
 });
 
-const countDefault = 100;
-
 const from: Option<string | undefined> = {
   describe:
     'Begin at an offset, a time, or 2h for two hours ago; default the first message that is kept',
@@ -250,7 +248,7 @@ export const read = defineCommand({
     filter: textOption('filter', 'Only addresses that match it; quote it'),
     search: searchOption,
     newest: flag(`The latest messages, newest first; at most ${limits.browsePayloadsMax}`),
-    count: integer(`Show at most this many; default ${countDefault}`),
+    count: messageCountOption,
     ...decodingOptions,
   },
   examples: [
@@ -270,7 +268,7 @@ export const read = defineCommand({
       payloadColumn(options),
     ]),
   async *run({ args: { topic }, options, context }) {
-    const { count = countDefault, newest, search } = options;
+    const { count, newest, search } = options;
     const range = { from: options.from, filter: options.filter };
     if (newest && (range.from ?? search) !== undefined) {
       throw usageError('--newest cannot be combined with --from or --search.');
@@ -285,6 +283,13 @@ export const read = defineCommand({
     });
     if (isMore) {
       context.note('There are more; see further with --count or --from.');
+    }
+    const isLimited =
+      count === undefined ? context.shell.terminal.stdout : count <= limits.browsePayloadsMax;
+    if (newest && !isLimited) {
+      context.note(
+        `--newest lists at most ${limits.browsePayloadsMax}. Leave it out for all messages.`,
+      );
     }
   },
 });

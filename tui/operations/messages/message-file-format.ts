@@ -1,5 +1,5 @@
 // The format of a file of saved messages: one JSON object per line, with the field names of the
-// REST API. The terminal UI writes such a file, and `--saved` sends it.
+// REST API. The terminal UI, `browse` and `read` write such a file, and `--saved` sends it.
 import { limits } from '../../../proto/limits.ts';
 import { deliveryOptions } from '../../../proto/options.ts';
 import { escapeForTerminal } from '../../../proto/shared/text/json/escape-for-terminal.ts';
@@ -26,10 +26,27 @@ const originFields = [
   'attempts',
   'reason',
   'error',
+  'dueAt',
+  'postponed',
+];
+/** The further fields that `browse` and `read` write. */
+const listedFields = [
+  'client',
+  'offset',
+  'consumer',
+  'leaseUntil',
+  'blocks',
+  'blockedBy',
+  'idHeldBy',
+  'idKeptBy',
+  'endedAt',
+  'result',
+  'resultBase64',
+  'resultContentType',
 ];
 const sentFields = ['contentType', 'key', 'headers', ...Object.keys(deliveryOptions)];
 const payloadFields = ['payload', 'payloadText', 'payloadBase64'];
-const knownFields = new Set([...originFields, ...sentFields, ...payloadFields]);
+const knownFields = new Set([...originFields, ...listedFields, ...sentFields, ...payloadFields]);
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -86,18 +103,36 @@ export function parseSavedLine(line: Uint8Array): SavedMessage {
   if (typeof contentType !== 'string') {
     throw new Error('contentType must be a media type, such as "application/json".');
   }
-  if ('payload' in fields && !isJsonContent(contentType)) {
+  if ('payload' in fields && !isJsonContent(contentType) && !hasTextInPayload(fields)) {
     throw new Error('payload needs a JSON contentType. Use payloadText or payloadBase64.');
   }
   if (isJsonContent(contentType) && !isJson(utf8Of(payload) ?? '')) {
     throw new Error('The payload is not valid JSON. Correct it, or change contentType.');
   }
 
-  const sent = pick(fields, sentFields);
+  const sent = { ...pick(fields, sentFields), ...remainingDelayOf(fields) };
   // The SDK's encoder checks the type and the limit of each field.
   encodeMessage('', { ...sent, payload });
   return { address, outgoing: { ...sent, payloadBase64: payload.toString('base64') } };
 }
+
+/** The rest of a sender's delay. The copy of a retrying or postponed message is ready at once. */
+function remainingDelayOf({ dueAt, attempts, postponed }: Fields): { delayMs?: number } {
+  if (dueAt === undefined || attempts || postponed) {
+    return {};
+  }
+  const delayMs = typeof dueAt === 'string' ? Date.parse(dueAt) - Date.now() : Number.NaN;
+  if (Number.isNaN(delayMs)) {
+    throw new Error('dueAt must be a time, such as "2030-01-31T12:00:00Z".');
+  }
+  return delayMs > 0 ? { delayMs } : {};
+}
+
+/** Whether a line has a text as its `payload`, as the commands write it. */
+const hasTextInPayload = ({ contentType, payload }: Fields): boolean =>
+  typeof payload === 'string' &&
+  /^text\//i.test(String(contentType)) &&
+  !isJsonContent(String(contentType));
 
 function fieldsOf(line: Uint8Array): Fields {
   if (line.length > savedLineBytesMax) {
@@ -129,7 +164,7 @@ function payloadOf(fields: Fields, line: Uint8Array): Buffer {
   }
 
   // The parsed value has lost long numbers and white space, so the bytes come from the line.
-  if (name === 'payload') {
+  if (name === 'payload' && !hasTextInPayload(fields)) {
     const { start, end } = findValues(line, [name])![0]!;
     return Buffer.from(line.subarray(start, end));
   }
@@ -138,7 +173,7 @@ function payloadOf(fields: Fields, line: Uint8Array): Buffer {
   if (typeof value !== 'string') {
     throw new Error(`${name} is not text.`);
   }
-  const encoding = name === 'payloadText' ? 'utf8' : 'base64';
+  const encoding = name === 'payloadBase64' ? 'base64' : 'utf8';
   const bytes = Buffer.from(value, encoding);
   if (bytes.toString(encoding) !== value) {
     throw new Error(`${name} is not valid ${encoding === 'utf8' ? 'Unicode' : 'padded base64'}.`);

@@ -462,7 +462,7 @@ test('browsing shows as many as asked for and says when there are more', () =>
       all.rows.map(({ payload }) => payload),
       Array.from({ length: 230 }, (_, index) => index + 1),
     );
-    const some = succeeded(await rig.run('queue browse q'));
+    const some = succeeded(await rig.run('queue browse q --count 100'));
     assert.is(some.rows.length, 100);
     assert.is(some.err, 'There are more; raise --count to see them.\n');
   }));

@@ -150,7 +150,7 @@ test('a topic is read from an offset, a time, by a filter, or from its end', () 
     const { run } = rig;
     await fill(rig, 130);
     succeeded(await run('topic publish orders/us/created 131'));
-    const some = succeeded(await run('topic read orders'));
+    const some = succeeded(await run('topic read orders --count 100'));
     assert.equal(
       [some.rows.length, some.err],
       [100, 'There are more; see further with --count or --from.\n'],

@@ -335,7 +335,7 @@ async function pageOverPartitions<Row extends PagedRow, Item>(
   const endPage = (cursor?: string) => ({
     items,
     looked: isSearch ? scannedMax - left.looks : undefined,
-    unexamined,
+    ...(isSearch && { unexamined }),
     cursor,
   });
   let isKnown = false;

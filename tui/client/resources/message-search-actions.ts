@@ -291,8 +291,11 @@ export class GroupMatches {
 
 /** Refuses the matches of a node that lets a negated term match each payload that it cannot read. */
 function mustExcludeUnreadable({ search, pages }: Matches): void {
+  if (pages.every(({ unexamined }) => unexamined !== undefined)) {
+    return;
+  }
   const term = termsOf(search).find((each) => each.isInverse && readsPayload(each));
-  if (term !== undefined && pages.some(({ unexamined }) => unexamined === undefined)) {
+  if (term !== undefined) {
     throw new ChasquiError('upgrade_needed', {
       detail: `Nothing was deleted: on an older node, ${term.text} also matches compressed and binary payloads. Upgrade all nodes, or search without that term.`,
     });

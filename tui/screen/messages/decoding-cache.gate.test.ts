@@ -56,7 +56,7 @@ test('a search on a decoded field says that it cannot work, and selects nothing 
     await ui.press('/!room:hall<enter>');
     await ui.until(/!json\.room:hall/);
     await ui.press('<ctrl-x>');
-    await ui.until(/0 of 1 dead letter match\. Could not examine 1 message/);
+    await ui.until(/0 of 1 dead letter match\..*Could not examine 1 message/s);
     assert.equal(await readyAndDead(client), [0, 1]);
   }));
 

@@ -63,16 +63,27 @@ test('a set is kept for each of the last seven days that have one, however old t
     assert.equal(daysIn(directory), [30, 20, 15, 10, 4, 3, 2]);
   }));
 
-test('partial sets displace no complete one, and expire after 24 hours', () =>
+test('while a server is down, seven daily partial sets are kept beside the complete ones', () =>
   withTemporaryDirectory((directory) => {
-    publishOn(directory, [1], { hour: 1 });
-    publishOn(directory, [1], { hour: 2 });
+    const firstWeek = [1, 2, 3, 4, 5, 6, 7];
+    publishOn(directory, firstWeek);
 
-    publishOn(directory, [1, ...nextWeek], { hour: 3, missing: ['n2'] });
+    for (const day of [7, 9, ...nextWeek]) {
+      publishOn(directory, [day], { hour: 3, missing: ['n2'] });
+      publishOn(directory, [day], { hour: 4, missing: ['n2'] });
+    }
 
-    assert.equal(daysIn(directory), [17, 16, 1, 1]);
-    assert.equal(listSets(directory)[0]!.partial, { missing: ['n2'] });
-    assert.is(listSets(directory)[2]!.partial, undefined);
+    assert.equal(daysIn(directory), [...firstWeek, ...nextWeek, 17].reverse());
+    assert.equal(listSets(directory)[8]!.partial, undefined);
+  }));
+
+test('partial sets are kept without any complete one, and expire once there is one', () =>
+  withTemporaryDirectory((directory) => {
+    publishOn(directory, [1, 3, 5], { missing: ['n2'] });
+    assert.equal(daysIn(directory), [5, 3, 1]);
+
+    publishOn(directory, [6]);
+    assert.equal(daysIn(directory), [6, 5]);
   }));
 
 test('a set that has lost a file does not count as the complete set of its day', () =>

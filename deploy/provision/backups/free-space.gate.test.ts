@@ -57,4 +57,14 @@ test("neither a partial set nor another cluster's takes the space of a complete 
     assert.equal(hoursIn(directory), [5, 4, 3, 1]);
   }));
 
+test('the newest partial set stays until its successor is copied', () =>
+  withFullDisk((directory) => {
+    freeUpSpace(directory, 2);
+    publish(directory, 1, { hour: 6, bytes: 2 * mebibyte, missing: ['n2'] });
+
+    assert.throws(() => freeUpSpace(directory, 4, { isPartial: true }), /is too full/);
+    assert.throws(() => freeUpSpace(directory, 6), /is too full/);
+    assert.equal(hoursIn(directory), [6, 5, 4, 3, 2]);
+  }));
+
 test.run();

@@ -10,29 +10,43 @@ const keptDays = 7;
 const recentMs = 24 * 3_600_000;
 
 /** Whether a set had a file for every node, and still has each at its full size. */
-export function isComplete({ path, files, partial }: BackupSet): boolean {
-  const sizeOf = (node: string) =>
-    statSync(backupPathIn(path, node), { throwIfNoEntry: false })?.size;
-  return partial === undefined && files.every(({ node, bytes }) => sizeOf(node) === bytes);
-}
+export const isComplete = (set: BackupSet): boolean => set.partial === undefined && isIntact(set);
 
 /** The sets of a cluster that may be deleted to free space for a new one, the oldest first. */
 export function expendableSets(sets: readonly BackupSet[], cluster: string): BackupSet[] {
   const own = sets.filter((set) => set.cluster === cluster);
-  const kept = own.filter(isComplete).slice(0, keptSets);
+  const kept = [...own.filter(isComplete).slice(0, keptSets), newerPartialSets(own)[0]];
   return own.filter((set) => !kept.includes(set) && !isProtected(set)).reverse();
 }
 
 /** The sets of a cluster that are deleted even if there is enough space, the oldest first. */
 export function expiredSets(sets: readonly BackupSet[], cluster: string, now: number): BackupSet[] {
-  const complete = sets.filter((set) => set.cluster === cluster && isComplete(set));
-  const days = [...Map.groupBy(complete, utcDayOf).values()];
-  const daily = days.slice(0, keptDays).map(([newest]) => newest);
+  const own = sets.filter((set) => set.cluster === cluster);
+  const daily = [own.filter(isComplete), newerPartialSets(own)].flatMap(dailySets);
 
   const isRecent = ({ begunAt }: BackupSet) => now - Date.parse(begunAt) <= recentMs;
   return expendableSets(sets, cluster).filter(
     (set) => set !== sets[0] && !isRecent(set) && !daily.includes(set),
   );
+}
+
+/** The intact partial sets since the newest complete one. No other set has their messages. */
+function newerPartialSets(sets: readonly BackupSet[]): BackupSet[] {
+  const newestComplete = sets.findIndex(isComplete);
+  return sets.slice(0, newestComplete === -1 ? undefined : newestComplete).filter(isIntact);
+}
+
+/** The newest set of each of the last days that have one. */
+function dailySets(sets: readonly BackupSet[]): BackupSet[] {
+  const days = [...Map.groupBy(sets, utcDayOf).values()];
+  return days.slice(0, keptDays).map(([newest]) => newest!);
+}
+
+/** Whether a set still has each of its files at its full size. */
+function isIntact({ path, files }: BackupSet): boolean {
+  const sizeOf = (node: string) =>
+    statSync(backupPathIn(path, node), { throwIfNoEntry: false })?.size;
+  return files.every(({ node, bytes }) => sizeOf(node) === bytes);
 }
 
 /** The space that the deletion of a set returns. A file with a second link returns none. */

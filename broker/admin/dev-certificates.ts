@@ -5,10 +5,11 @@ import {
   type KeyObject,
   X509Certificate,
 } from 'node:crypto';
-import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { isIP, SocketAddress } from 'node:net';
 import { join } from 'node:path';
 import { limits } from '../../proto/limits.ts';
+import { readSmallFile } from '../../proto/shared/read-small-file.ts';
 import { nodeUri } from '../../proto/shared/text/node-certificate-uri.ts';
 import { fileTextOf } from '../../proto/shared/text/text-file.ts';
 import { BrokerError } from '../core/broker-error.ts';
@@ -189,7 +190,7 @@ function hostsOf({ subjectAltName = '' }: X509Certificate): string[] {
 /** Reads the hosts of a certificate file. A missing or damaged file has none. */
 function readHosts(file: string): string[] {
   try {
-    return hostsOf(new X509Certificate(fileTextOf(readFileSync(file))));
+    return hostsOf(new X509Certificate(fileTextOf(readSmallFile(file))));
   } catch {
     return [];
   }
@@ -211,8 +212,8 @@ function existingKey(
   isWanted: (found: X509Certificate) => boolean,
 ): KeyObject | undefined {
   try {
-    const found = createPrivateKey(fileTextOf(readFileSync(key)));
-    const file = readFileSync(cert);
+    const found = createPrivateKey(fileTextOf(readSmallFile(key)));
+    const file = readSmallFile(cert);
     // While a CA is being replaced, its file has two certificates. The first counts even if the
     // second is damaged.
     const certificates = [new X509Certificate(fileTextOf(file)), ...certificatesIn(file)];

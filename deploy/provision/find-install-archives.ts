@@ -7,7 +7,7 @@ import { dirname } from 'node:path';
 import { PreflightError } from './errors.ts';
 import type { ServerCluster } from './inspect-cluster.ts';
 import type { Server } from './inspect-server.ts';
-import { deployPath, operatorPath, readBytes, readText, sha256 } from './read-local-files.ts';
+import { deployPath, operatorPath, readLargeFile, readText, sha256 } from './read-local-files.ts';
 
 /** The first site is faster, but has only the newest releases. */
 const zooKeeperSites = ['https://dlcdn.apache.org', 'https://archive.apache.org/dist'];
@@ -31,7 +31,7 @@ export function chasquiArchive(server: Server): Archive {
       `${server.name} needs ${name}. Copy it to this directory, or build it: ${buildCommand(server)}`,
     );
   }
-  return { path, checksum: sha256(readBytes(path)) };
+  return { path, checksum: sha256(readLargeFile(path)) };
 }
 
 /** The release that this script belongs to. */
@@ -65,7 +65,7 @@ export function zooKeeperArchive({ directory }: ServerCluster): Archive {
     downloadZooKeeper(name, path);
   }
 
-  if (createHash('sha512').update(readBytes(path)).digest('hex') !== checksum) {
+  if (createHash('sha512').update(readLargeFile(path)).digest('hex') !== checksum) {
     throw new PreflightError(
       `${path} has the wrong checksum. Delete it, and run this command again.`,
     );

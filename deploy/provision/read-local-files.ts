@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { readSmallFile } from '../../proto/shared/read-small-file.ts';
 import { fileTextOf } from '../../proto/shared/text/text-file.ts';
 import { PreflightError } from './errors.ts';
 
@@ -18,10 +19,16 @@ export function operatorPath(directory: string, name: string): string {
   return existsSync(copy) ? copy : deployPath(name);
 }
 
-/** Reads a file. @throws PreflightError */
-export function readBytes(path: string, advice = ''): Buffer {
+/** Reads a small file, such as a certificate. @throws PreflightError */
+export const readBytes = (path: string, advice = ''): Buffer =>
+  readWith(readSmallFile, path, advice);
+
+/** Reads a file that may be large, such as an archive. @throws PreflightError */
+export const readLargeFile = (path: string): Buffer => readWith(readFileSync, path, '');
+
+function readWith(read: (path: string) => Buffer, path: string, advice: string): Buffer {
   try {
-    return readFileSync(path);
+    return read(path);
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     const reason =

@@ -1,8 +1,9 @@
-import { readFileSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { parseEnv } from 'node:util';
 import { adminPasswordVariable } from '../../../proto/node-settings.ts';
+import { readSmallFile } from '../../../proto/shared/read-small-file.ts';
 import { fileTextOf } from '../../../proto/shared/text/text-file.ts';
 import { configDirectory } from '../../client/internal.ts';
 import { usageError } from '../command-error.ts';
@@ -146,7 +147,7 @@ function refuseUnknown(
 function readText(path: string, isNamed: boolean): string | undefined {
   let bytes: Buffer;
   try {
-    bytes = readFileSync(path);
+    bytes = readSmallFile(path);
   } catch (error) {
     if (!isNamed && (error as NodeJS.ErrnoException).code === 'ENOENT') {
       return undefined;

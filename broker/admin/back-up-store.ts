@@ -4,20 +4,28 @@ import { backUpServer } from '../../storage-adapters/backups/back-up-server.ts';
 import { backUpSqlite } from '../../storage-adapters/backups/back-up-sqlite.ts';
 import type { BackupOptions } from '../../storage-adapters/backups/write-backup.ts';
 import { serverOf } from '../../storage-adapters/open-storage.ts';
-import { firstMetadataPartition, markAsBackup } from '../runtime/store/store-metadata.ts';
+import {
+  firstMetadataPartition,
+  markAsBackup,
+  StoreMetadata,
+} from '../runtime/store/store-metadata.ts';
 import { withExistingStore } from './open-stopped-store.ts';
 import { requireSqliteFile } from './set-store-aside.ts';
 
 /**
- * A copy of a member's store is marked as a backup: no cluster relies on it, and it may start
- * alone.
+ * A copy of a member's store is marked as a backup: no cluster relies on it, and it may start alone
+ * after a restore. The mark of an earlier restore goes, or a node would start on the backup itself.
  */
 const backupEdit = (now: number | undefined) => ({
   from: firstMetadataPartition,
   run: (draft: string) =>
-    withExistingStore(`sqlite:${draft}`, (storage, identity) =>
-      markAsBackup(storage, identity, now),
-    ),
+    withExistingStore(`sqlite:${draft}`, async (storage, identity) => {
+      await markAsBackup(storage, identity, now);
+      const goingBack = StoreMetadata.ofGoingBack(storage);
+      if (await goingBack.read(identity)) {
+        await goingBack.write(false);
+      }
+    }),
 });
 
 /**

@@ -3,7 +3,7 @@ import { openStorage } from '../../storage-adapters/open-storage.ts';
 import { invalid } from '../../storage-adapters/partition-rules.ts';
 import type { StorageAdapter, StorageIdentity } from '../../storage-adapters/storage-adapter.ts';
 import { readStoredCluster } from '../runtime/membership/stored-cluster.ts';
-import { findMove, lastStoreUnless, otherStoreOf } from '../runtime/store/store-identity-guard.ts';
+import { findMove } from '../runtime/store/store-identity-guard.ts';
 import { heldReplicasOf, markAsRolledBack } from '../runtime/store/store-metadata.ts';
 
 type StoreUse<T> = (storage: StorageAdapter, identity: StorageIdentity) => Promise<T>;
@@ -46,21 +46,7 @@ export async function refuseOutdatedStore(store: string, data: string): Promise<
     return;
   }
   throw invalid(
-    `${moved.reason}. Name the new store with --store URL or --config FILE. To go back to the old one, start the node on it once with --accept-storage ${moved.code}.`,
-  );
-}
-
-/**
- * Rejects with `invalid` if the node of a data directory uses another store than the default one.
- */
-export async function requireDefaultStore(store: string, data: string): Promise<void> {
-  await refuseOutdatedStore(store, data);
-  const other = await otherStoreOf(store, data);
-  if (other === undefined) {
-    return;
-  }
-  throw invalid(
-    `The node of ${data} last used the store ${other}. Add its settings file with --config FILE, or name the store with --store URL.`,
+    `${moved.reason}. Name the new store with --store URL or --config FILE. To go back to the old one, start the node once with the old --store and --accept-storage ${moved.code}.`,
   );
 }
 
@@ -102,5 +88,3 @@ export function renewStore(url: string): Promise<RenewedStore> {
     return { storageId, before: identity.storageId, copies: heldReplicasOf(identity).length };
   });
 }
-
-export { lastStoreUnless };

@@ -7,8 +7,9 @@ import {
 import { serverOf } from '../../storage-adapters/open-storage.ts';
 import { StorageError } from '../../storage-adapters/storage-adapter.ts';
 import { readStoredCluster } from '../runtime/membership/stored-cluster.ts';
-import { lastStoreUnless, StoreRefusal } from '../runtime/store/store-identity-guard.ts';
+import { StoreRefusal } from '../runtime/store/store-identity-guard.ts';
 import { readStoreFile } from '../runtime/store/store-record-file.ts';
+import { lastStoreUnless } from './last-store.ts';
 import { readStoppedStore } from './open-stopped-store.ts';
 
 interface NodeStore {
@@ -21,6 +22,8 @@ interface NodeStore {
 interface ClusterStores {
   /** The URL from which the nodes' databases are named. Undefined for SQLite. */
   readonly store: string | undefined;
+  /** Whether the user has chosen the stores. Otherwise they are SQLite files by default. */
+  readonly isStoreNamed: boolean;
   readonly nodes: readonly NodeStore[];
   /** The code of `--accept-storage`. */
   readonly accepted: string | undefined;
@@ -39,12 +42,14 @@ interface InspectedStore extends NodeStore {
   readonly lastStore: string | undefined;
 }
 
+const anew = 'For a new cluster, name another directory with --data.';
+
 /**
  * Checks that the stores continue the cluster of the data directories, and creates the missing
  * databases. Resolves to the SQL that an administrator must run first, which is usually none.
  */
 export async function prepareClusterStores(options: ClusterStores): Promise<string[]> {
-  const { store, nodes, accepted, report } = options;
+  const { store, isStoreNamed, nodes, accepted, report } = options;
   // This checks the URL as it was typed: a node's suffix would hide that it names no database.
   const base = store === undefined ? undefined : serverOf(store);
 
@@ -53,6 +58,9 @@ export async function prepareClusterStores(options: ClusterStores): Promise<stri
     stores.push(await inspect(node));
   }
 
+  if (!isStoreNamed) {
+    refuseOtherLastStore(stores);
+  }
   refuseOtherCluster(stores, accepted);
   refuseLostData(stores);
 
@@ -138,7 +146,6 @@ const hasLostData = ({ cluster, lastCluster }: InspectedStore): boolean =>
   lastCluster !== undefined && cluster === undefined;
 
 function refuseLostData(stores: readonly InspectedStore[]): void {
-  const anew = 'For a new cluster, name another directory with --data.';
   const lost = stores.filter(hasLostData);
 
   const moved = lost.find(({ lastStore }) => lastStore !== undefined);
@@ -153,6 +160,17 @@ function refuseLostData(stores: readonly InspectedStore[]): void {
     const locations = lost.map(({ location }) => location).join(', ');
     throw new StoreRefusal(
       `The databases of this cluster are empty, gone, or closed to this user: ${locations}. Check the user in --store, or restore each node's backup with chasqui storage restore. ${anew}`,
+    );
+  }
+}
+
+/** Refuses the default stores, which may be older copies, if a node last used another one. */
+function refuseOtherLastStore(stores: readonly InspectedStore[]): void {
+  const moved = stores.find(({ lastStore }) => lastStore !== undefined);
+  if (moved !== undefined) {
+    const { node, lastStore, location } = moved;
+    throw new StoreRefusal(
+      `${node} last used the store ${lastStore}, not the default ${location}. ${wayBack(moved)} ${anew} If you have copied the stores back to the default files, add --store sqlite: once.`,
     );
   }
 }

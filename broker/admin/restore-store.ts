@@ -27,9 +27,14 @@ import {
 } from '../../storage-adapters/storage-adapter.ts';
 import { prepareDataDirectory } from '../runtime/store/data-directory.ts';
 import { markAsBackup, markAsRolledBack } from '../runtime/store/store-metadata.ts';
-import { forgetStore } from '../runtime/store/store-record-file.ts';
 import { withExistingStore } from './open-stopped-store.ts';
-import { giveToOwner, renameDatabase, requireSqliteFile, unusedName } from './set-store-aside.ts';
+import {
+  forgetOldContents,
+  giveToOwner,
+  renameDatabase,
+  requireSqliteFile,
+  unusedName,
+} from './set-store-aside.ts';
 import { type VerifiedPartition, verifyStore } from './verify-store.ts';
 
 export interface RestoredStore {
@@ -61,7 +66,7 @@ export async function restoreStore(
 ): Promise<RestoredStore> {
   if (isDatabaseUrl(store)) {
     return withLockedDatabase(serverOf(store), (database) =>
-      restoreDatabase(backup, database, options),
+      restoreDatabase(backup, store, database, options),
     );
   }
 
@@ -101,13 +106,6 @@ async function markAsRestored(storage: StorageAdapter, identity: StorageIdentity
   await markAsRolledBack(storage, identity);
 }
 
-async function forgetOldStore(data: string): Promise<void> {
-  await forgetStore(data);
-  if (existsSync(data)) {
-    syncDirectory(data);
-  }
-}
-
 async function restoreFile(
   backup: string,
   path: string,
@@ -139,7 +137,7 @@ async function restoreFile(
     // backup.
     const before = beginSwap(path, options.now);
     const hadFiles = renameDatabase(path, before) || existsSync(before);
-    await forgetOldStore(options.data);
+    await forgetOldContents(`sqlite:${path}`, options.data);
     renameSync(draft, path);
     syncDirectory(directory);
     rmSync(swapMarkerOf(path));
@@ -183,6 +181,7 @@ function beginSwap(path: string, now: Date): string {
 
 async function restoreDatabase(
   backup: string,
+  store: string,
   database: LockedDatabase,
   options: RestoreOptions,
 ): Promise<RestoredStore> {
@@ -195,7 +194,7 @@ async function restoreDatabase(
     await database.load(backup, inStep('restoring', options));
     const storage = database.createAdapter();
     await markAsRestored(storage, await storage.open());
-    await forgetOldStore(options.data);
+    await forgetOldContents(store, options.data);
     await database.finish();
   } catch (error) {
     options.onWarning?.(unfinishedText(before));

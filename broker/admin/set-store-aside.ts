@@ -1,9 +1,9 @@
 import { chownSync, existsSync, renameSync, statSync } from 'node:fs';
-import { dirname, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { isDatabaseUrl } from '../../proto/shared/text/database-url.ts';
 import { syncDirectory, takeLock } from '../../storage-adapters/dialects/sqlite-connection.ts';
 import { invalid } from '../../storage-adapters/partition-rules.ts';
-import { forgetStore } from '../runtime/store/store-record-file.ts';
+import { forgetContents } from '../runtime/store/store-identity-guard.ts';
 
 interface AsideOptions {
   /** The node's data directory. */
@@ -48,12 +48,22 @@ export async function setStoreAside(
     giveToOwner(path, [`${path}.lock`]);
     const kept = unusedName(path, label, now);
     renameDatabase(path, kept);
-    await forgetStore(data);
+    await forgetOldContents(store, data);
     syncDirectory(dirname(path));
     return kept;
   } finally {
     lock.close();
   }
+}
+
+/** Tells the node of a data directory, if there is one, that its store has other contents now. */
+export async function forgetOldContents(store: string, data: string): Promise<void> {
+  if (!existsSync(data)) {
+    return;
+  }
+  await forgetContents(store, data);
+  giveToOwner(data, [join(data, 'store.json')].filter(existsSync));
+  syncDirectory(data);
 }
 
 /**

@@ -1,5 +1,6 @@
 import { openStorage } from '../../storage-adapters/open-storage.ts';
 import type { StorageAdapter } from '../../storage-adapters/storage-adapter.ts';
+import { refuseBackup } from '../admin/backup-file-check.ts';
 import { readStorageId } from '../admin/open-stopped-store.ts';
 import { outageText } from '../runtime/store/disk-space-monitor.ts';
 import { StoreIdentityGuard } from '../runtime/store/store-identity-guard.ts';
@@ -31,7 +32,7 @@ interface StoreDependencies extends StartDependencies {
 /**
  * Creates a node's store and its guard, but does not open the store. A standby waits here. The node
  * aborts `stopping` when it stops, so that no call waits for the database any longer. Rejects with
- * `StoreRefusal` if the data directory knows of a failure.
+ * `StoreRefusal` if the store is a backup, or the data directory knows of a failure.
  */
 export async function prepareStore(settings: StoreSettings, tools: StoreDependencies) {
   const stopping = new AbortController();
@@ -78,6 +79,7 @@ async function admitStore(
   const isAlone = settings.cluster === undefined;
   const accepted = settings.acceptStorage;
   const guard = new StoreIdentityGuard({ ...settings, isAlone, accepted, log, readStorageId });
+  await refuseBackup(settings.store);
   await guard.admit();
   return guard;
 }

@@ -8,6 +8,7 @@ import {
 } from '../../../storage-adapters/storage-adapter.ts';
 import {
   type FoundStoreRecord,
+  forgetStore,
   type OutdatedStore,
   readStoreFile,
   type StoreFileRecord,
@@ -246,27 +247,6 @@ export async function storeRecordOf(
 }
 
 /**
- * The location, without user and password, of the store that the node of a data directory last used
- * instead of `store`. An SQLite file counts only if `store` is empty, because a node may have been
- * tried on a backup.
- */
-export async function otherStoreOf(store: string, data: string): Promise<string | undefined> {
-  const last = await lastStoreUnless(store, data);
-  return !last?.startsWith('sqlite:') || (await isEmpty(sqliteFile(store)!)) ? last : undefined;
-}
-
-/**
- * The URL, without user and password, of the store that the node of a data directory uses or last
- * used. Undefined if that is `store`.
- */
-export async function lastStoreUnless(store: string, data: string): Promise<string | undefined> {
-  const location = (await readStoreFile(data).catch(() => undefined))?.place;
-  return location === undefined || location === locationOf(store, data)
-    ? undefined
-    : urlOf(location, data);
-}
-
-/**
  * Finds out whether the node of a data directory has left `store` for a copy. If so, returns a
  * sentence about that, and the code that accepts the old store.
  */
@@ -287,6 +267,19 @@ export async function findMove(store: string, data: string, readStorageId: ReadS
   return { reason, code: record.code };
 }
 
+/**
+ * Lets a node accept the new contents of its store as they are. The data directory remembers only
+ * where that store is, and the default store needs no record.
+ */
+export async function forgetContents(store: string, data: string): Promise<void> {
+  const place = locationOf(store, data);
+  if (place === 'sqlite:chasqui.db') {
+    await forgetStore(data);
+  } else {
+    await writeStoreFile(data, { place, cluster: undefined, failure: undefined, isReplaced: true });
+  }
+}
+
 function failureText(failure: string, date: Date): string {
   const at = `${date.toISOString().slice(0, 16).replace('T', ' ')} UTC`;
   return `The store failed at ${at} (${failure}), and there is no other replica`;
@@ -304,7 +297,8 @@ function findDoubt(error: unknown): StorageError | undefined {
   return error.code === 'doubtful' || error.code === 'corrupt' ? error : findDoubt(error.cause);
 }
 
-function sqliteFile(store: string): string | undefined {
+/** The absolute path of an SQLite store. Undefined for another kind of store. */
+export function sqliteFile(store: string): string | undefined {
   return store.startsWith('sqlite:') ? resolve(store.slice('sqlite:'.length)) : undefined;
 }
 
@@ -312,7 +306,7 @@ function sqliteFile(store: string): string | undefined {
  * Identifies a store's location, without password. It stays the same when the whole data directory
  * is moved.
  */
-function locationOf(store: string, data: string): string {
+export function locationOf(store: string, data: string): string {
   const file = sqliteFile(store);
   if (file !== undefined) {
     return `sqlite:${relative(data, file)}`;
@@ -325,7 +319,7 @@ function locationOf(store: string, data: string): string {
 }
 
 /** The URL, without user and password, of the store at a location from `locationOf`. */
-function urlOf(location: string, data: string): string {
+export function urlOf(location: string, data: string): string {
   return location.startsWith('sqlite:')
     ? `sqlite:${resolve(data, location.slice('sqlite:'.length))}`
     : location;

@@ -45,6 +45,8 @@ export interface StoreFileRecord {
    * since.
    */
   readonly outdated?: readonly OutdatedStore[] | undefined;
+  /** Whether the store was restored or set aside, and no node has served from it since. */
+  readonly isReplaced?: boolean;
 }
 
 export interface OutdatedStore {

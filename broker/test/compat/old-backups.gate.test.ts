@@ -11,9 +11,13 @@ import { expectWholeShop } from './old-shop.ts';
 const date = '2027-01-09';
 
 // `chasqui storage backup` of release 0.1.0 (c4bb6b09) wrote this file while its node ran.
-test('a backup file of release 0.1.0 restores with everything that was in it', () =>
+test('a backup file of release 0.1.0 runs no node, but restores with all its data', () =>
   withFixture('old-backup-c4bb6b09', date, async (directory) => {
     const data = join(directory, 'data');
+    const store = `sqlite:${join(directory, 'backup.db')}`;
+    const refusal = await withUpgradedNode(data, { store }, async () => '').catch(String);
+    assert.match(refusal, 'backup.db is a backup');
+
     const options = { data, now: new Date(date), signal: quietOptions.signal, onProgress() {} };
     await restoreStore(join(directory, 'backup.db'), `sqlite:${join(data, 'chasqui.db')}`, options);
 

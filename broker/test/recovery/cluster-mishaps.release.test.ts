@@ -265,15 +265,12 @@ async function runAlone(operator: Operator): Promise<void> {
   assert.match(refused.output, `member of the cluster at ${operator.ensemble.url('/chasqui')}`);
 
   const address = `http://127.0.0.1:${(await freePorts(1))[0]}`;
-  const onBackup = new Served(
-    ['--data', operator.data('alone'), '--store', `sqlite:${backup}`],
-    address,
-    operator.directory,
-  );
+  const alone = ['--data', operator.data('alone')];
+  await operator.chasqui('storage', 'restore', backup, ...alone);
+  const onBackup = new Served(alone, address, operator.directory);
   await onBackup.ready().finally(() => onBackup.ended('SIGTERM'));
-  await (await operator.launch('n3', '--store', `sqlite:${backup}`)).waits(
-    /went on without this store/,
-  );
+  const restored = `sqlite:${join(operator.data('alone'), 'chasqui.db')}`;
+  await (await operator.launch('n3', '--store', restored)).waits(/went on without this store/);
   await operator.stop(['n3']);
 
   const [, code] = /--accept-storage (\w+)/.exec(refused.output)!;

@@ -92,6 +92,7 @@ async function saveAndRenew(operator: Operator, name: string, ...more: string[])
 /** Starts a single node on a saved store, and returns the payloads of a queue. */
 async function savedPayloads(operator: Operator, directory: string, queue: string) {
   const address = `http://127.0.0.1:${(await freePorts(1))[0]}`;
+  await operator.chasqui('storage', 'renew', '--data', directory);
   const node = new Served(['--data', directory], address, operator.directory);
   try {
     await node.ready();

@@ -12,7 +12,7 @@ inspect() {
   report seconds date +%s
   report packages installed_packages chasqui curl nftables mariadb-server default-jre-headless
 
-  report_if data test -f /var/lib/chasqui/store.json -o -f /var/lib/chasqui/chasqui.db
+  report_if data has_data
   report store-file cat /var/lib/chasqui/store.json
   report last-backup cat /var/lib/chasqui-last-backup.json
   report_if first-node test -f $etc/first-node

@@ -10,12 +10,21 @@ store_info() {
   timeout 60 /opt/chasqui/chasqui storage info --data $data --config "$draft" --json
 }
 
+# Succeeds if a node has started on the store, and no restore has replaced the store since.
+has_served() {
+  [ -f $data/store.json ] && ! grep -q '"isReplaced":true' $data/store.json
+}
+
+has_data() {
+  has_served || [ -f $data/chasqui.db ]
+}
+
 # Fails unless no restore has changed the store, and none still runs: require_unchanged_store BASE64 WORK-DIRECTORY
-# A restore marks the store before its first change, and deletes store.json before it removes that marker.
+# A restore marks the store before its first change, and deletes or replaces store.json before it removes that marker.
 require_unchanged_store() {
   [ ! -e "$2" ] || fail 'the restore may still run'
   is_running chasqui || store_info "$1" > /dev/null
-  [ -f $data/store.json ] || fail 'the store is new or restored'
+  has_served || fail 'the store is new or restored'
 }
 
 # Prints the number of the running broker's queues and topics.

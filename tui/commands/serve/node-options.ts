@@ -16,6 +16,7 @@ import { CommandError, usageError } from '../command-error.ts';
 import type { Option, OptionSet, ValuesOf } from '../option.ts';
 import { parsePemOption, storeCaVariable, withStoreCa } from './ca-settings.ts';
 import { clusterSettings, secretVariable } from './cluster-options.ts';
+import { checkDefaultStoreForCommand, lastStoreUnless } from './default-store-check.ts';
 import {
   type ConfigFile,
   type Env,
@@ -69,6 +70,7 @@ type StoreOptions = ValuesOf<typeof storeOptions>;
 export function nodeVariables(typed: Partial<StoreOptions>, env: Env): Env {
   const file = configFile({ config: typed.config }, env);
   const merged = mergeVariables(file, env, variables);
+  refuseEmptyVariables(typed, file, env);
   const before = mergeVariables(file && { ...file, variables: file.before }, env, variables);
   const options = { data: typed.data, store: typed.store, config: typed.config };
   refuseIfLegacyStore(
@@ -77,6 +79,28 @@ export function nodeVariables(typed: Partial<StoreOptions>, env: Env): Env {
   );
   return merged;
 }
+
+/**
+ * Refuses an empty variable that would decide where the data is. Its value usually came from an
+ * unset variable, and the default would be another store.
+ */
+function refuseEmptyVariables(
+  typed: Partial<StoreOptions>,
+  file: ConfigFile | undefined,
+  env: Env,
+): void {
+  for (const key of Object.keys(storeOptions) as (keyof StoreOptions)[]) {
+    const name = variableName(key);
+    if (typed[key] === undefined && (env[name] ?? file?.variables[name]) === '') {
+      const source = env[name] === undefined ? file!.path : 'the environment';
+      throw usageError(`${name} in ${source} is empty: give it a value, or remove it.`);
+    }
+  }
+}
+
+/** Whether an option, a variable or the settings file names the store. @throws CommandError */
+export const namesStore = (typed: Partial<StoreOptions>, shellEnv: Env): boolean =>
+  (typed.store ?? nodeVariables(typed, shellEnv)[variableName('store')]) !== undefined;
 
 /**
  * Builds a node's settings. Options override variables, which override defaults. With `localAdmin`,
@@ -126,19 +150,9 @@ export function localNodeSettings(typed: NodeOptions, env: Env): NodeSettings {
  * database. On a hosting platform, that file vanishes with the next deploy.
  */
 export function defaultStoreWarning(typed: StoreOptions, shellEnv: Env): string | undefined {
-  const name = variableName('store');
-  if (typed.store !== undefined || nodeVariables(typed, shellEnv)[name]) {
-    return undefined;
-  }
-
-  const result = 'so messages are kept in SQLite in the data directory';
-  if (shellEnv[name] === '') {
-    return `${name} is empty, ${result}. Set it to the database's URL, or remove it.`;
-  }
-  if (shellEnv.DATABASE_URL !== undefined) {
-    return `A node does not read DATABASE_URL, ${result}. To use that database, add --store "$DATABASE_URL".`;
-  }
-  return undefined;
+  return namesStore(typed, shellEnv) || shellEnv.DATABASE_URL === undefined
+    ? undefined
+    : 'A node does not read DATABASE_URL, so messages are kept in SQLite in the data directory. To use that database, add --store "$DATABASE_URL".';
 }
 
 /** Refuses MQTT settings that lack another setting. */
@@ -182,18 +196,13 @@ export function storeLocationOf(typed: StoreOptions, env: Env): StoreLocation {
 
 /**
  * Locates the store for a `storage` command, as `serve` would.
- * @throws CommandError `usage` if the settings name no store, and the node of the data directory
- * uses another one
+ * @throws CommandError `usage` if the settings name no store, and the data is in another one
  */
 export async function locateStore(typed: StoreOptions, shellEnv: Env): Promise<StoreLocation> {
-  const env = nodeVariables(typed, shellEnv);
-  const location = storeLocationOf(typed, env);
-  const { store: named = typed.store } = fromVariables(storeOptions, typed, env);
-  if (named !== undefined) {
-    return location;
+  const location = storeLocationOf(typed, nodeVariables(typed, shellEnv));
+  if (!namesStore(typed, shellEnv)) {
+    await checkDefaultStoreForCommand(location);
   }
-  const { requireDefaultStore } = await import('../../../broker/admin/open-stopped-store.ts');
-  await withStartErrors(requireDefaultStore(location.store, location.data));
   return location;
 }
 
@@ -202,8 +211,7 @@ export async function locateStore(typed: StoreOptions, shellEnv: Env): Promise<S
  * @throws CommandError `data_in_use`
  */
 export async function refuseOtherStore({ store, data }: StoreLocation): Promise<void> {
-  const { lastStoreUnless } = await import('../../../broker/admin/open-stopped-store.ts');
-  const other = await lastStoreUnless(store, data);
+  const other = await lastStoreUnless({ store, data });
   if (other !== undefined) {
     throw new CommandError(
       'data_in_use',

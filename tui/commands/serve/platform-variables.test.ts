@@ -139,7 +139,6 @@ test('a node warns of SQLite only if its environment speaks of a database that i
     defaultStoreWarning({ data: undefined, store: typed, config: 'none' }, env);
 
   assert.match(warningFor({ DATABASE_URL: '' })!, 'does not read DATABASE_URL');
-  assert.match(warningFor({ CHASQUI_NODE_STORE: '' })!, 'CHASQUI_NODE_STORE is empty');
   assert.is(warningFor({}), undefined);
   assert.is(warningFor({ DATABASE_URL: store, CHASQUI_NODE_STORE: store }), undefined);
   assert.is(warningFor({ DATABASE_URL: store }, 'sqlite:chasqui.db'), undefined);

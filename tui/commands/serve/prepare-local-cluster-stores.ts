@@ -7,6 +7,7 @@ import { safeLines } from '../../text/safe-text.ts';
 import { formatCommand } from '../../text/suggested-commands.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
+import { lastStoreUnless } from './default-store-check.ts';
 import type { ServeSettings } from './node-options.ts';
 import { withStartErrors } from './run-node.ts';
 
@@ -15,7 +16,7 @@ import { withStartErrors } from './run-node.ts';
  * named. Prints the SQL if the user may not create them. @throws CommandError
  */
 export async function prepareStores(
-  store: string | undefined,
+  { store, isStoreNamed }: { readonly store: string | undefined; readonly isStoreNamed: boolean },
   nodes: readonly ServeSettings[],
   { note, signal, shell, common }: CommandContext,
 ): Promise<void> {
@@ -24,6 +25,7 @@ export async function prepareStores(
   );
   const prepared = prepareClusterStores({
     store,
+    isStoreNamed,
     nodes,
     accepted: nodes[0]!.acceptStorage,
     report: note,
@@ -46,8 +48,10 @@ export async function prepareStores(
 
 /** Refuses a store that the running cluster does not use. @throws CommandError `data_in_use` */
 export async function refuseOtherClusterStore(store: string, data: string): Promise<void> {
-  const { lastStoreUnless } = await import('../../../broker/admin/open-stopped-store.ts');
-  const other = await lastStoreUnless(nodeDatabaseUrl(store, 'n1'), join(data, 'n1'));
+  const other = await lastStoreUnless({
+    store: nodeDatabaseUrl(store, 'n1'),
+    data: join(data, 'n1'),
+  });
   if (other !== undefined) {
     throw new CommandError(
       'data_in_use',
@@ -58,8 +62,10 @@ export async function refuseOtherClusterStore(store: string, data: string): Prom
 
 /** Whether the local cluster of a data directory keeps its messages in SQLite. */
 export async function usesSqlite(data: string): Promise<boolean> {
-  const { lastStoreUnless } = await import('../../../broker/admin/open-stopped-store.ts');
   const first = join(data, 'n1');
   const file = join(first, 'chasqui.db');
-  return existsSync(file) && (await lastStoreUnless(`sqlite:${file}`, first)) === undefined;
+  return (
+    existsSync(file) &&
+    (await lastStoreUnless({ store: `sqlite:${file}`, data: first })) === undefined
+  );
 }

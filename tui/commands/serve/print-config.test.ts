@@ -44,6 +44,26 @@ test('an option counts more than a variable, a variable more than the file, the 
   assert.equal(settings.coordinator, ['standalone:', 'default']);
 });
 
+test('an empty store, data directory or settings file is an error, unless it is overridden', async () => {
+  const store = 'CHASQUI_NODE_STORE';
+  for (const name of [store, 'CHASQUI_NODE_DATA', 'CHASQUI_NODE_CONFIG']) {
+    const { exitCode, err } = await printed([`${store}=sqlite:a.db`], [], { [name]: '' });
+    assert.is(exitCode, 2);
+    assert.match(err, `${name} in the environment is empty`);
+  }
+  assert.match((await printed([`${store}=`])).err, `${store} in FILE is empty`);
+  assert.match((await printed([], ['--store', ''])).err, '--store is empty');
+
+  assert.is((await printed([`${store}=`], [], { [store]: 'sqlite:a.db' })).exitCode, 0);
+  assert.is((await printed([], ['--store', 'sqlite:a.db'], { [store]: '' })).exitCode, 0);
+});
+
+test('a settings file without an end is refused', async () => {
+  const { exitCode, err } = await printed([], ['--config', '/dev/zero']);
+  assert.is(exitCode, 2);
+  assert.match(err, '/dev/zero is larger than 16 MiB');
+});
+
 test('the password of a database is not printed', async () => {
   const { out, settings } = await printed([
     'CHASQUI_NODE_STORE=postgres://chasqui:geheim@db/chasqui',

@@ -2,7 +2,8 @@ import { defineCommand } from '../command.ts';
 import { flag } from '../option.ts';
 import { text } from '../print/output-view.ts';
 import { advertiseWarning } from './certificate-host-check.ts';
-import { defaultStoreWarning, nodeSettings, nodeVariables } from './node-options.ts';
+import { checkDefaultStoreForStart } from './default-store-check.ts';
+import { defaultStoreWarning, namesStore, nodeSettings, nodeVariables } from './node-options.ts';
 import { configLine, configRows } from './print-config.ts';
 import { runNode } from './run-node.ts';
 import { withAllSettings } from './setting-flags.ts';
@@ -47,6 +48,9 @@ export const serve = defineCommand({
       nodeVariables(options, context.shell.env),
       options.localAdmin,
     );
+    if (!namesStore(options, context.shell.env)) {
+      await checkDefaultStoreForStart(settings);
+    }
     const warnings = [defaultStoreWarning(options, context.shell.env), advertiseWarning(settings)];
     warnings.filter((warning) => warning !== undefined).forEach(context.note);
 

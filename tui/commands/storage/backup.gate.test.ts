@@ -47,7 +47,7 @@ function statesOf(
   });
 }
 
-test('a backup that is made under load has every message that was confirmed before it, and a node begins with it', () =>
+test('a backup that is made under load has every message that was confirmed before it, and a node starts after its restore', () =>
   withTemporaryDirectory(async (directory) => {
     const file = join(directory, 'backup.db');
     const confirmed: number[] = [];
@@ -82,7 +82,9 @@ test('a backup that is made under load has every message that was confirmed befo
     });
     const store = `sqlite:${file}`;
     assert.is((await runCommandLine(['storage', 'verify', '--store', store])).exitCode, 0);
-    const node = await startNode(testNodeSettings(join(directory, 'restored'), { store }));
+    const restored = join(directory, 'restored');
+    await runCommandLine(['storage', 'restore', file, '--data', restored]);
+    const node = await startNode(testNodeSettings(restored));
     try {
       await using client = await connect({ nodes: node.addresses[0]!, token });
       const received = new Set<unknown>();

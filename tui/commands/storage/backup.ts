@@ -19,7 +19,7 @@ export const backup = defineCommand({
   summary: 'Back up a node to a file, also while it runs',
   details: [
     'The backup is an SQLite file, also for PostgreSQL, MySQL and MariaDB.',
-    'A single node can start on the file: chasqui serve --store sqlite:FILE. A cluster needs a backup of each node.',
+    'No node starts on the file itself: use chasqui storage restore. A cluster needs a backup of each node.',
     'The file contains keys and password hashes: keep it secret.',
     'The store grows during the backup, which stops before a disk runs low. With SQLite, a node that restarts after a crash cancels the backup.',
   ].join('\n'),

@@ -1,4 +1,4 @@
-import { rm, writeFile } from 'node:fs/promises';
+import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -58,10 +58,8 @@ test('a command that would work on another store than the node uses is refused, 
     ]) {
       const { exitCode, err } = await storage(...args);
       assert.is(exitCode, 2, args[0]);
-      assert.match(err, `last used the store ${store}. Add its settings file with --config FILE`);
+      assert.match(err, new RegExp(`last used the store ${store}, .* file with --config FILE`));
       assert.is((await storage(...args, '--config', config)).exitCode, 0, args[0]);
-      // A restore makes the data directory forget its store.
-      await (await startNode({ ...testNodeSettings(data), store })).close();
     }
   }));
 
@@ -89,12 +87,10 @@ test('once a copy has served, the old store is refused for a start and a backup 
     const refusal = await start(old);
     assert.match(refusal, moved);
     const code = /--accept-storage (\w+)/.exec(refusal)![1]!;
-    for (const named of [[], ['--store', old]]) {
-      const { exitCode, err } = await storage('backup', join(directory, 'backup.db'), ...named);
-      assert.is(exitCode, 2);
-      assert.match(err, moved);
-      assert.match(err, `--accept-storage ${code}`);
-    }
+    const { exitCode, err } = await storage('backup', join(directory, 'backup.db'), '--store', old);
+    assert.is(exitCode, 2);
+    assert.match(err, moved);
+    assert.match(err, `--accept-storage ${code}`);
     assert.is((await storage('verify', '--store', old)).exitCode, 0);
     assert.is(await start(old, code), 'served');
     assert.is(await start(old), 'served');
@@ -110,13 +106,24 @@ test('a copy of the copy may take the place of the old store, but an empty store
     assert.is(await start(old), 'served');
   }));
 
-test('a node that was tried on a backup returns to its own store', () =>
+test('no node starts on a backup or changes it, until storage renew makes it a store', () =>
   withTemporaryDirectory(async (directory) => {
     const { copy, storage, start } = await moveToCopy(directory);
     const backup = join(directory, 'backup.db');
+    // A member of a cluster keeps the mark of this command for good, and its backups must not.
+    await storage('renew', '--store', copy);
     assert.is((await storage('backup', backup, '--store', copy)).exitCode, 0);
-    assert.is(await start(`sqlite:${backup}`), 'served');
+    const bytes = await readFile(backup);
+
+    assert.match(
+      await start(`sqlite:${backup}`),
+      /backup\.db is a backup.* chasqui storage restore/,
+    );
+    assert.ok(bytes.equals(await readFile(backup)));
     assert.is(await start(copy), 'served');
+
+    await storage('renew', '--store', `sqlite:${backup}`);
+    assert.is(await start(`sqlite:${backup}`), 'served');
   }));
 
 test.run();

@@ -10,7 +10,7 @@ export const setAside = defineCommand({
   summary: 'Keep the store of a stopped node under another name, so that the node starts empty',
   details: [
     'Use it for a store that its cluster refuses. Nothing is deleted.',
-    'To read its messages, start a single node on the file: chasqui serve --local-admin --data NEW-DIR --store sqlite:FILE.',
+    'To read its messages, start a single node on the file: chasqui serve --local-admin --data NEW-DIR --store sqlite:FILE. That node calls the webhooks of its queues, so use a machine that cannot reach them.',
   ].join('\n'),
   arguments: {},
   options: storeOptions,

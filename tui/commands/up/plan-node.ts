@@ -4,10 +4,12 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { defaultUrl } from '../../../proto/node-settings.ts';
 import type { CommandContext } from '../command.ts';
+import { checkDefaultStoreForStart } from '../serve/default-store-check.ts';
 import { variableName } from '../serve/env-and-config-file.ts';
 import {
   localNodeSettings,
   type NodeOptions,
+  namesStore,
   nodeVariables,
   type ServeSettings,
 } from '../serve/node-options.ts';
@@ -19,6 +21,8 @@ export interface NodePlan {
    * Whether the node may listen on any free TCP port, because the user gave no address for REST.
    */
   readonly anyPort: boolean;
+  /** Whether the user has chosen the store. */
+  readonly isStoreNamed: boolean;
 }
 
 /**
@@ -38,7 +42,25 @@ export function planNode(
   const listen = [...(isDefault ? [] : settings.listen), ...mqtt, ...localSqsAddresses(0, sqs)];
   // The screen and the commands need REST.
   const anyPort = listen.every((address) => /^(mqtt|ws|sqs)s?:/.test(address));
-  return { settings: { ...settings, listen: anyPort ? [defaultUrl, ...listen] : listen }, anyPort };
+  return {
+    settings: { ...settings, listen: anyPort ? [defaultUrl, ...listen] : listen },
+    anyPort,
+    isStoreNamed: namesStore(options, shellEnv),
+  };
+}
+
+/**
+ * Checks the store of a node that is about to start, and chooses its address.
+ * @throws CommandError `store_refused`
+ */
+export async function prepareStart(
+  plan: NodePlan,
+  context: CommandContext,
+): Promise<ServeSettings> {
+  if (!plan.isStoreNamed) {
+    await checkDefaultStoreForStart(plan.settings);
+  }
+  return withFreePort(plan, context);
 }
 
 /**
@@ -62,7 +84,7 @@ export function withRestAddress(settings: ServeSettings, address: string): Serve
  * Chooses a listen address if the user gave none: the last one of this data directory, else the
  * default address, else a free port.
  */
-export async function withFreePort(
+async function withFreePort(
   { settings, anyPort }: NodePlan,
   { note }: CommandContext,
 ): Promise<ServeSettings> {

@@ -6,7 +6,7 @@ import type { ServeSettings } from '../serve/node-options.ts';
 import { type OpenScreenOptions, openScreen, type ScreenFlags } from '../ui/open-screen.ts';
 import { findLocalNode, type LocalNode } from './find-local-node.ts';
 import { contextForUp, saveLocalContext, shellContextHint } from './local-context.ts';
-import { type NodePlan, rememberAddress, withFreePort, withRestAddress } from './plan-node.ts';
+import { type NodePlan, prepareStart, rememberAddress, withRestAddress } from './plan-node.ts';
 import { type ChildNode, startChildNode } from './start-child-node.ts';
 import { superviseProcess } from './supervise-process.ts';
 
@@ -64,9 +64,10 @@ async function attachOrStart(plan: NodePlan, context: CommandContext): Promise<F
   if (running !== undefined) {
     return running;
   }
+  const settings = await prepareStart(plan, context);
   context.note(`starting a node, data in ${data} …`);
   try {
-    const child = await keepNode(await withFreePort(plan, context), context);
+    const child = await keepNode(settings, context);
     if (plan.anyPort) {
       await rememberAddress(data, child.address);
     }

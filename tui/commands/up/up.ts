@@ -22,7 +22,7 @@ import { nodesMax, planCluster, refusedSettingsHelp } from './cluster/plan-clust
 import { attachToCluster, upCluster } from './cluster/up-cluster.ts';
 import { findLocalNode } from './find-local-node.ts';
 import { contextForUp, saveLocalContext } from './local-context.ts';
-import { type NodePlan, planNode, rememberAddress, withFreePort } from './plan-node.ts';
+import { type NodePlan, planNode, prepareStart, rememberAddress } from './plan-node.ts';
 import { upWithUi } from './up-with-ui.ts';
 
 export const up = defineCommand({
@@ -135,7 +135,7 @@ async function* upInForeground(
     );
     return;
   }
-  const settings = await withFreePort(plan, context);
+  const settings = await prepareStart(plan, context);
   for await (const serving of runNode({ ...settings, isAttended: true }, context)) {
     if (plan.anyPort) {
       await rememberAddress(data, serving.addresses[0]!);

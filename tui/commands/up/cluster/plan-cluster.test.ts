@@ -73,6 +73,7 @@ test("each node's database is named after it, from the option or the variable", 
   };
   assert.is(storeOfN2('mysql://a:b@db/c?socket=/s'), 'mysql://a:b@db/c_n2?socket=/s');
   assert.is(storeOfN2(undefined, 'postgres://a:b@db/c\n'), 'postgres://a:b@db/c_n2');
+  assert.is(storeOfN2('sqlite:', 'mysql://db/one'), 'sqlite:/d/n2/chasqui.db');
   assert.is(storeOfN2(undefined, 'sqlite:/one.db'), 'sqlite:/d/n2/chasqui.db');
 });
 

@@ -22,6 +22,8 @@ export interface ClusterPlan {
   readonly data: string;
   /** The URL from which the nodes' databases are named. Undefined for SQLite. */
   readonly store: string | undefined;
+  /** Whether the user has chosen the stores, which may be SQLite files too. */
+  readonly isStoreNamed: boolean;
   /** The nodes' settings for checks before the start. Coordinator and secret may be stand-ins. */
   readonly drafts: readonly ServeSettings[];
   /** URL of an external ZooKeeper. If undefined, `up` starts one. */
@@ -41,6 +43,9 @@ export interface ClusterPlan {
 export type ClusterSecret = { readonly file: string } | { readonly value: string };
 
 export const nodesMax = 7;
+
+/** The value of `--store` that gives each node an SQLite file in its own directory. */
+const sqliteFiles = 'sqlite:';
 
 /** The settings that `up --nodes` refuses, because it connects the nodes itself, on loopback. */
 const ofOneNode: readonly Key[] = [
@@ -73,7 +78,8 @@ export function planCluster(
 ): ClusterPlan {
   checkOptions(count, typed);
 
-  const hasDatabase = isDatabaseUrl(env[variableName('store')] ?? '');
+  const hasDatabase =
+    typed.store !== sqliteFiles && isDatabaseUrl(env[variableName('store')] ?? '');
   const ignored = [...ofOneNode, ...optionsOnly, ...(hasDatabase ? [] : ['store'])];
   const dropped = ignored.map(variableName);
   const known = Object.fromEntries(Object.entries(env).filter(([name]) => !dropped.includes(name)));
@@ -81,7 +87,7 @@ export function planCluster(
     (typed[key] as string | undefined) ?? (known[variableName(key)] || undefined);
 
   const names = Array.from({ length: count }, (_, index) => `n${index + 1}`);
-  const store = own('store');
+  const store = typed.store === sqliteFiles ? undefined : own('store');
   const { data, tls } = localNodeSettings({ ...typed, coordinator: 'standalone:' }, known);
   const addresses = planAddresses(count, { ...typed, tls, mqttPort, sqs });
   const settings: ClusterPlan['settings'] = (node, coordinator, secret) =>
@@ -118,6 +124,7 @@ export function planCluster(
     names,
     data,
     store: store && storeLocationOf(typed, known).store,
+    isStoreNamed: own('store') !== undefined,
     drafts,
     coordinator,
     secretFile,
@@ -139,7 +146,7 @@ function checkOptions(count: number, typed: NodeOptions): void {
     );
   }
 
-  if (typed.store !== undefined && !isDatabaseUrl(typed.store)) {
+  if (typed.store !== undefined && typed.store !== sqliteFiles && !isDatabaseUrl(typed.store)) {
     throw usageError(
       'With --nodes, --store begins with mysql://, mariadb:// or postgres://. Leave it out to give each node an SQLite file.',
     );

@@ -50,7 +50,7 @@ interface StartClusterOptions {
  */
 export async function startCluster(options: StartClusterOptions): Promise<LocalCluster> {
   const { plan, context } = options;
-  await prepareStores(plan.store, plan.drafts, context);
+  await prepareStores(plan, plan.drafts, context);
 
   const warning = failoverWarning(plan.drafts[0]!) ?? advertiseWarning(plan.drafts[0]!);
   if (warning !== undefined) {

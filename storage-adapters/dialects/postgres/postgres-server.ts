@@ -3,6 +3,7 @@ import { dirname } from 'node:path';
 import type { ConnectionOptions } from 'node:tls';
 import type { Knex } from 'knex';
 import type { Client, ClientConfig, Connection } from 'pg';
+import { migrationsTable } from '../../migrate-store.ts';
 import {
   connectMs,
   DatabaseServer,
@@ -14,7 +15,9 @@ import {
   sessionTimeoutSeconds,
 } from '../server/database-server.ts';
 import type { ServerFiles } from '../server/locate-server-disk.ts';
+import { runEach, runTransaction } from '../server/run-transaction.ts';
 import { isDenied, toServerError } from '../server/server-errors.ts';
+import { allTables } from '../server/server-schema.ts';
 import { requireChannelBinding } from './channel-binding.ts';
 import { PostgresConnection, postgresSocketOf, typeParsers } from './postgres-connection.ts';
 
@@ -275,6 +278,27 @@ export class PostgresServer extends DatabaseServer {
     );
     this.#schema = String(rows[0]?.schema ?? this.#schema);
     return rows.map(({ name }) => String(name));
+  }
+
+  /** Supabase grants each new table to the two roles with which its Data API serves the public. */
+  override async unpublish(connection: ServerConnection): Promise<void> {
+    const tables = [...allTables, migrationsTable, `${migrationsTable}_lock`];
+    const rows = await connection.run(
+      `select format('revoke all on %s from %s', to_regclass(name), to_regrole(role)) as "sql"
+        from unnest(array['${tables.join("', '")}']) as name,
+          unnest(array['anon', 'authenticated']) as role
+        where role <> current_user
+          and has_table_privilege(to_regclass(name), 'select with grant option')
+          and has_table_privilege(to_regrole(role), to_regclass(name), 'select, insert, delete')`,
+      [],
+    );
+    if (rows.length > 0) {
+      await runTransaction(
+        connection,
+        this.beginWrite,
+        runEach(rows.map(({ sql }) => String(sql))),
+      );
+    }
   }
 
   async readDurability(connection: ServerConnection): Promise<ServerSettings> {

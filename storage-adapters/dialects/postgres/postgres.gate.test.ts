@@ -1,6 +1,7 @@
 import { registerStoreTests } from '../../conformance/register-with-uvu.ts';
 import { registerLongLog } from '../../test/long-log.ts';
 import { registerPipelinedCommits } from '../../test/pipelined-commits.ts';
+import { registerPublicRoles } from '../../test/postgres-public-roles.ts';
 import { registerRowAddress } from '../../test/postgres-row-address.ts';
 import { postgresStores } from '../../test/server-stores.ts';
 import { protocols, registerUnlistedErrors } from '../../test/unlisted-errors.ts';
@@ -12,6 +13,7 @@ registerStoreTests(kind, test);
 registerLongLog('postgres', test, server, PostgresServer);
 registerPipelinedCommits(test, server);
 registerRowAddress(test, server);
+registerPublicRoles(test, server);
 registerUnlistedErrors(test, server, protocols.postgres);
 
 test.run();

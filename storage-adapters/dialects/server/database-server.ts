@@ -334,6 +334,8 @@ export abstract class DatabaseServer {
   abstract readFiles(connection: ServerConnection): Promise<ServerFiles>;
   /** Reads what an operator must know about the server's binary log. Undefined if it has none. */
   describeBinaryLog?(connection: ServerConnection): Promise<string | undefined>;
+  /** Revokes the privileges with which a provider would publish the store's tables. */
+  unpublish?(connection: ServerConnection): Promise<void>;
   /** Returns the most space that a row of this size takes in the log's table. */
   abstract footprintOf(rowBytes: number): number;
   /** Makes the space of the log's deleted rows reusable, if the server does not do that at once. */

@@ -167,3 +167,10 @@ function countThatFits(rows: Insertion['rows'], at: number): number {
 export function rowBytesOf(row: readonly SqlValue[]): number {
   return sumOf(row, (value) => (value instanceof Uint8Array ? value.length : 0));
 }
+
+/** A query of statements that have neither values nor results. */
+export function* runEach(statements: readonly string[]): Query<void> {
+  for (const sql of statements) {
+    yield { sql, values: [], returnsRows: false };
+  }
+}

@@ -253,6 +253,7 @@ export class ServerDialect implements Dialect {
   async #startWriting(): Promise<StorageIdentity> {
     const connection = await this.#connectAtStart();
     await addLossTables(this.#server, connection);
+    await this.#server.unpublish?.(connection);
     await this.#disk.locate(connection);
 
     const name = randomUUID();

@@ -9,11 +9,10 @@ import {
   requireUpToDate,
 } from '../../migrate-store.ts';
 import { createLossTableSql, lossTables } from '../../queries/lost-write-detection.ts';
-import type { Query } from '../../queries/query.ts';
 import { StorageError } from '../../storage-adapter.ts';
 import type { StorageOptions } from '../dialect.ts';
 import type { DatabaseServer, ServerConnection } from './database-server.ts';
-import { runTransaction } from './run-transaction.ts';
+import { runEach, runTransaction } from './run-transaction.ts';
 import { hasKind, ServerError, toServerError } from './server-errors.ts';
 
 /** The tables of an open store, without those of Knex. */
@@ -91,13 +90,7 @@ export async function addLossTables(
   const tables = await server.readTables(connection);
   const missing = Object.keys(lossTables).filter((name) => !tables.includes(name));
   if (missing.length > 0) {
-    await runTransaction(connection, server.beginWrite, createLossTables(missing));
-  }
-}
-
-function* createLossTables(names: readonly string[]): Query<void> {
-  for (const name of names) {
-    yield { sql: createLossTableSql(name), values: [], returnsRows: false };
+    await runTransaction(connection, server.beginWrite, runEach(missing.map(createLossTableSql)));
   }
 }
 

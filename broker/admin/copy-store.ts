@@ -1,3 +1,4 @@
+import { join } from 'node:path';
 import { catalogPartition } from '../../proto/log/partition-hash.ts';
 import { openStorage } from '../../storage-adapters/open-storage.ts';
 import {
@@ -14,8 +15,10 @@ import {
 import { toBatches } from '../core/log/columnar-entry-batch.ts';
 import { storedRows } from '../runtime/store/read-stored-log.ts';
 import { restorePartitionState, storedBlocks } from '../runtime/store/snapshot.ts';
+import { recordCopy } from '../runtime/store/store-identity-guard.ts';
 import { heldReplicasOf } from '../runtime/store/store-metadata.ts';
-import { readStoppedStore } from './open-stopped-store.ts';
+import { readStoppedStore, readStorageId } from './open-stopped-store.ts';
+import { giveToOwner } from './set-store-aside.ts';
 
 export interface CopiedStore {
   readonly partitions: number;
@@ -67,6 +70,16 @@ export function copyStore(from: string, to: string, options: CopyOptions): Promi
       await target.close();
     }
   });
+}
+
+/** Tells the node of a data directory that its store has a copy, which may fall behind. */
+export async function rememberCopy(from: string, to: string, data: string): Promise<void> {
+  try {
+    await recordCopy(from, data, { store: to, storageId: await readStorageId(to) });
+    giveToOwner(data, [join(data, 'store.json')]);
+  } catch {
+    // The directory may be missing or read-only, and then no node writes newer data there.
+  }
 }
 
 async function empty(target: StorageAdapter, partitions: readonly PartitionState[]): Promise<void> {

@@ -39,14 +39,14 @@ export function readStorageId(url: string): Promise<string | undefined> {
   return readStoppedStore(url, async (_, { storageId }) => storageId).catch(() => undefined);
 }
 
-/** Rejects with `invalid` if the node of a data directory has left this store for a copy. */
+/** Rejects with `invalid` if the node of a data directory has newer data than this store. */
 export async function refuseOutdatedStore(store: string, data: string): Promise<void> {
   const moved = await findMove(store, data, readStorageId);
   if (moved === undefined) {
     return;
   }
   throw invalid(
-    `${moved.reason}. Name the new store with --store URL or --config FILE. To go back to the old one, start the node once with the old --store and --accept-storage ${moved.code}.`,
+    `${moved.reason}. Name the current store with --store URL or --config FILE. To use the older one, start the node once with its --store and --accept-storage ${moved.code}.`,
   );
 }
 

@@ -51,8 +51,8 @@ export class StoreRefusal extends Error {
  * Keeps a single node from silently starting on a store that failed, was emptied or belongs to
  * another node. It recognises the data by the cluster id, which backups, copies and renewed stores
  * share. A node of a cluster is not refused for that, because other nodes have the data. Its
- * failure is only recorded, in case the coordinator forgets it. Every node refuses a store that its
- * directory has left for a copy.
+ * failure is only recorded, in case the coordinator forgets it. Every node refuses the older of a
+ * store and its copy.
  */
 export class StoreIdentityGuard {
   readonly #options: StoreGuardOptions;
@@ -85,7 +85,7 @@ export class StoreIdentityGuard {
     this.#outdated = this.#found?.outdated ?? [];
     const moved = await findMove(store, data, readStorageId);
     if (moved !== undefined) {
-      this.#accept(moved.reason, 'name the new store with --store', moved.code);
+      this.#accept(moved.reason, 'name the current store with --store', moved.code);
     }
     const record = await storeRecordOf(store, data);
     if (record !== undefined) {
@@ -148,8 +148,9 @@ export class StoreIdentityGuard {
     if (accepted !== undefined && !this.#isAccepted) {
       log.info('there is nothing that --accept-storage would change');
     }
+    const { failure, copies } = this.#foundRecord ?? {};
     const isRecorded =
-      isSame && this.#storageId === storageId && this.#foundRecord?.failure === undefined;
+      isSame && this.#storageId === storageId && failure === undefined && copies === undefined;
     this.#cluster = cluster;
     this.#storageId = storageId;
     this.#updateOutdated();
@@ -205,15 +206,16 @@ export class StoreIdentityGuard {
   }
 
   /**
-   * Counts this store as current, and the directory's last store as outdated if this one is a copy
-   * of the same data.
+   * Counts this store as current. If it has the same data as the directory's last store, that store
+   * and its copies are outdated.
    */
   #updateOutdated(): void {
-    const { place, cluster, storageId } = this.#found ?? {};
-    const isCopy =
-      place !== undefined && cluster === this.#cluster && storageId !== this.#storageId;
-    const outdated = isCopy ? [...this.#outdated, { place, storageId }] : this.#outdated;
-    this.#outdated = outdated.filter((store) => store.place !== this.#location).slice(-outdatedMax);
+    const { place, cluster, storageId, copies = [] } = this.#found ?? {};
+    const isSameData = place !== undefined && cluster === this.#cluster;
+    const older = isSameData ? [{ place, storageId }, ...copies] : [];
+    this.#outdated = [...this.#outdated, ...older]
+      .filter((store) => store.place !== this.#location && store.storageId !== this.#storageId)
+      .slice(-outdatedMax);
   }
 
   /**
@@ -247,12 +249,12 @@ export async function storeRecordOf(
 }
 
 /**
- * Finds out whether the node of a data directory has left `store` for a copy. If so, returns a
+ * Finds out whether the node of a data directory has newer data than `store`. If so, returns a
  * sentence about that, and the code that accepts the old store.
  */
 export async function findMove(store: string, data: string, readStorageId: ReadStorageId) {
   const record = await readStoreFile(data).catch(() => undefined);
-  const old = record?.outdated?.find(({ place }) => place === locationOf(store, data));
+  const old = record?.outdated?.findLast(({ place }) => place === locationOf(store, data));
   if (record?.place === undefined || old === undefined) {
     return undefined;
   }
@@ -263,8 +265,24 @@ export async function findMove(store: string, data: string, readStorageId: ReadS
   ) {
     return undefined;
   }
-  const reason = `The node of ${data} has moved to ${urlOf(record.place, data)}, and ${urlOf(old.place, data)} lacks everything since`;
+  const reason = `The node of ${data} last used ${urlOf(record.place, data)}, and ${urlOf(old.place, data)} has an older state of its data`;
   return { reason, code: record.code };
+}
+
+/** Records a copy of a node's store, so that the node refuses it once the store has newer data. */
+export async function recordCopy(
+  store: string,
+  data: string,
+  copy: { readonly store: string; readonly storageId: string | undefined },
+): Promise<void> {
+  const found = await storeRecordOf(store, data);
+  // The time and the code of a recorded failure must stay.
+  if (found?.cluster === undefined || found.failure !== undefined) {
+    return;
+  }
+  const { writtenAt: _writtenAt, code, copies = [], ...record } = found;
+  const added = { place: locationOf(copy.store, data), storageId: copy.storageId };
+  await writeStoreFile(data, { ...record, copies: [...copies, added].slice(-outdatedMax) }, code);
 }
 
 /**

@@ -41,10 +41,12 @@ export interface StoreFileRecord {
    */
   readonly storageId?: string | undefined;
   /**
-   * The stores that this directory served before it moved to a copy of them. They lack everything
-   * since.
+   * The stores with an older state of the same data: the directory has moved from them to a copy,
+   * or has stayed on the store that they were copied from.
    */
   readonly outdated?: readonly OutdatedStore[] | undefined;
+  /** The copies of the store since a node last served from it. The next start outdates them. */
+  readonly copies?: readonly OutdatedStore[];
   /** Whether the store was restored or set aside, and no node has served from it since. */
   readonly isReplaced?: boolean;
 }

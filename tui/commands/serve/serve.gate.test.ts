@@ -188,6 +188,7 @@ test('a login from another store is called that, and each way out works', () =>
   withCommands(async ({ directory, run }) => {
     const url = await closedUrl();
     const nodeArgs = ['--data', join(directory, 'own'), '--listen', url, ...quiet];
+    const first = [...nodeArgs, '--store', `sqlite:${join(directory, 'own', 'chasqui.db')}`];
     const second = [...nodeArgs, '--store', `sqlite:${join(directory, 'second.db')}`];
     const whoami = () => run('whoami --context local');
 
@@ -201,12 +202,12 @@ test('a login from another store is called that, and each way out works', () =>
       assert.match((await whoami()).err, /^chasqui: This login belongs to another store\./);
     });
 
-    await whileRunning(['serve', ...nodeArgs], async ({ shell }) => {
+    await whileRunning(['serve', ...first], async ({ shell }) => {
       assert.not.match(shell.err(), 'none yet');
       assert.is((await whoami()).rows[0].username, 'admin');
     });
 
-    for (const options of [second, nodeArgs]) {
+    for (const options of [second, first]) {
       await whileRunning(['up', ...options], async () =>
         assert.is((await whoami()).rows[0].admin, true),
       );

@@ -18,7 +18,7 @@ export const copy = defineCommand({
   summary: 'Copy the data of a stopped node into an empty store, of any kind',
   details: [
     'The copy is read back and compared. Then start the node with --store and the new URL.',
-    'The old store stays as it was. Once the node has served from the copy, a start or a backup of the old one is refused.',
+    'The old store stays as it was. Once the node has served from one of the two stores, a start or a backup of the other is refused.',
     'No node starts on an interrupted copy. Run the command again to start over.',
   ].join('\n'),
   arguments: {},
@@ -45,13 +45,14 @@ export const copy = defineCommand({
     if (to === undefined || (typed !== undefined && toFile !== undefined)) {
       throw usageError('Say where to: either --to URL or --to-file FILE.');
     }
-    const { store: from } = await prepareStore(source, context.shell.env, to);
-    const { copyStore } = await import('../../../broker/admin/copy-store.ts');
+    const { store: from, data } = await prepareStore(source, context.shell.env, to);
+    const { copyStore, rememberCopy } = await import('../../../broker/admin/copy-store.ts');
     using progress = new ProgressLine(context);
     const onProgress = (done: number, of: number, rows: number) =>
       progress.show(done, of, countText(rows, 'row'));
     const options = { signal: context.signal, onProgress, acceptWeakDurability };
     const copied = await withStartErrors(copyStore(from, to, options));
+    await rememberCopy(from, to, data);
     return { from: withoutPassword(from), to: withoutPassword(to), ...copied };
   },
 });

@@ -83,7 +83,7 @@ async function moveToCopy(directory: string) {
 test('once a copy has served, the old store is refused for a start and a backup until the operator goes back', () =>
   withTemporaryDirectory(async (directory) => {
     const { old, copy, storage, start } = await moveToCopy(directory);
-    const moved = `has moved to ${copy}, and ${old} lacks everything since`;
+    const moved = `last used ${copy}, and ${old} has an older state of its data`;
     const refusal = await start(old);
     assert.match(refusal, moved);
     const code = /--accept-storage (\w+)/.exec(refusal)![1]!;
@@ -94,16 +94,28 @@ test('once a copy has served, the old store is refused for a start and a backup 
     assert.is((await storage('verify', '--store', old)).exitCode, 0);
     assert.is(await start(old, code), 'served');
     assert.is(await start(old), 'served');
-    assert.match(await start(copy, code), `has moved to ${old}`);
+    assert.match(await start(copy, code), `last used ${old}`);
   }));
 
 test('a copy of the copy may take the place of the old store, but an empty store may not', () =>
   withTemporaryDirectory(async (directory) => {
     const { old, copy, storage, start } = await moveToCopy(directory);
     await rm(old.slice('sqlite:'.length));
-    assert.match(await start(old), `has moved to ${copy}`);
+    assert.match(await start(old), `last used ${copy}`);
     assert.is((await storage('copy', '--store', copy, '--to', old)).exitCode, 0);
     assert.is(await start(old), 'served');
+  }));
+
+test('a copy is refused once the node has served from the original again', () =>
+  withTemporaryDirectory(async (directory) => {
+    const { copy, storage, start } = await moveToCopy(directory);
+    const late = `sqlite:${join(directory, 'late.db')}`;
+    await storage('copy', '--store', copy, '--to', late);
+    await start(copy);
+
+    const refusal = await start(late);
+    assert.match(refusal, `last used ${copy}, and ${late} has an older state`);
+    assert.is(await start(late, /--accept-storage (\w+)/.exec(refusal)![1]), 'served');
   }));
 
 test('no node starts on a backup or changes it, until storage renew makes it a store', () =>

@@ -313,6 +313,7 @@ test('a mistake is reported with its file, line and cause', async () => {
     ['queues:\n  - name:\u00a0a\n    ttlMs: 1', 'stdin:2: The line has a no-break space'],
     ['queues:\n  - name:\u00a0a', 'stdin:2: The line has a no-break space'],
     ['queues:\n\u00a0\u00a0- name: a', 'stdin:2: The line has a no-break space'],
+    ['// note\n{"queues":[]}', 'stdin:1: A comment begins with #'],
     ['- a', 'stdin:1: Definitions are a mapping'],
     ['\nqueue: []', 'stdin:2: "queue" is not a section. Write queues.'],
     ['queues:\n', 'stdin:1: queues must be a list'],

@@ -24,6 +24,8 @@ const depthMax = 200;
 /** The most text that aliases may stand for. Aliases inside of anchors multiply. */
 const aliasedLengthMax = 64 * 1024 * 1024;
 const tooDeep = `The values are nested more than ${depthMax} levels deep.`;
+const slashComment = /^\s*\/[/*]/;
+const commentHint = 'A comment begins with #.';
 const starHint = 'A value that begins with * needs quotes.';
 
 /** Makes the error for a mistake at an offset of the text. */
@@ -51,6 +53,10 @@ export function parseYaml(name: string, text: string) {
   }
   if (document.contents === null) {
     throw invalidFileError(name, 'The file is empty. `chasqui defs export` writes one.');
+  }
+  // YAML reads such a comment and the compact JSON after it as one text.
+  if (isScalar(document.contents) && slashComment.test(text)) {
+    throw errorAt(document.contents.range[0], commentHint);
   }
 
   new AliasExpander(errorAt).expand(document.contents, 0);
@@ -172,8 +178,8 @@ function syntaxCause({ code, message }: YAMLError, line: string): string {
   if (/^\s*```/.test(line)) {
     return 'Remove the ``` lines of Markdown.';
   }
-  if (/^\s*\/[/*]/.test(line)) {
-    return 'A comment begins with #.';
+  if (slashComment.test(line)) {
+    return commentHint;
   }
   if (message.includes('flow-map-start') && line.includes('${')) {
     return 'Inside { } or [ ], a value with a variable needs quotes.';

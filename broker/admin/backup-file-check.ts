@@ -20,7 +20,7 @@ export async function refuseBackup(store: string): Promise<void> {
     return;
   }
   throw new StoreRefusal(
-    `${file} is a backup, and a node would change it. Restore it with chasqui storage restore, and start the node on the restored store. If the file is a spare copy, chasqui storage renew with the node's --data and --store turns it into a store.`,
+    `${file} is a backup, and a node would change it. Restore it with chasqui storage restore, and start the node on the restored store. To keep your current store, give both commands a new --data directory. If the file is a spare copy, chasqui storage renew with the node's --data and --store turns it into a store.`,
   );
 }
 

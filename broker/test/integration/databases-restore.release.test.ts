@@ -89,7 +89,7 @@ async function assertAdvice(data: string, store: string): Promise<void> {
     assert.is(exitCode, 2, verb);
     assert.match(
       err,
-      /last used the store \w+:\/\/127.0.0.1:\d+\/chasqui, not the default .* Add its settings file with --config/,
+      /last used the store \w+:\/\/127.0.0.1:\d+\/chasqui, not the default .* settings file in --config/,
     );
   }
   const config = join(data, 'node.env');

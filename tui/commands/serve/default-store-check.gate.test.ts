@@ -116,7 +116,7 @@ test('no empty single node starts beside a local cluster, unless --store names i
 
     const { exitCode, err } = await start(['up']);
     assert.is(exitCode, 6);
-    assert.match(err, `with --nodes 2. For an empty single node, add --store ${usual}.`);
+    assert.match(err, `with --nodes 2. For an empty single node, run it with --store ${usual}.`);
     assert.is((await start(['serve', '--store', usual])).exitCode, 0);
   }));
 

@@ -21,14 +21,14 @@ export async function checkDefaultStoreForStart(location: StoreLocation): Promis
   const { data } = location;
   const other = await lastStoreUnless(location);
   if (other !== undefined) {
-    throw new CommandError('store_refused', otherStoreText(location, other));
+    throw new CommandError('store_refused', otherStoreText(location, other, 'chasqui up or serve'));
   }
 
   const nodes = clusterDirectories(data);
   if (!hasNode(data) && nodes.length > 0) {
     throw new CommandError(
       'store_refused',
-      `${await clusterText(location)} For the cluster, run chasqui up with --nodes ${nodes.length}. For an empty single node, add ${storeFlag(location.store)}.`,
+      `${await clusterText(location)} For the cluster, run chasqui up with --nodes ${nodes.length}. For an empty single node, run it with ${storeFlag(location.store)}.`,
     );
   }
 }
@@ -51,7 +51,7 @@ export async function checkDefaultStoreForCommand(location: StoreLocation): Prom
     );
   }
   if (other !== undefined) {
-    throw usageError(otherStoreText(location, other));
+    throw usageError(otherStoreText(location, other, 'the command'));
   }
 }
 
@@ -60,11 +60,11 @@ export async function lastStoreUnless({ store, data }: StoreLocation): Promise<s
   return (await import('../../../broker/admin/last-store.ts')).lastStoreUnless(store, data);
 }
 
-function otherStoreText({ data, store }: StoreLocation, other: string): string {
+function otherStoreText({ data, store }: StoreLocation, other: string, command: string): string {
   const name = other.startsWith('sqlite:')
     ? storeFlag(other)
-    : '--store and its URL, with user and password';
-  return `The node of ${data} last used the store ${other}, not the default ${store}. Add its settings file with --config FILE, or add ${name}. To use the default store, add ${storeFlag(store)}.`;
+    : '--store and the whole URL, including user and password';
+  return `The node of ${data} last used the store ${other}, not the default ${store}. Run ${command} with the node's settings file in --config FILE, or with ${name}. For the default store, use ${storeFlag(store)}.`;
 }
 
 async function clusterText({ data, store }: StoreLocation): Promise<string> {

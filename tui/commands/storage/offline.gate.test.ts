@@ -58,7 +58,7 @@ test('a command that would work on another store than the node uses is refused, 
     ]) {
       const { exitCode, err } = await storage(...args);
       assert.is(exitCode, 2, args[0]);
-      assert.match(err, new RegExp(`last used the store ${store}, .* file with --config FILE`));
+      assert.match(err, new RegExp(`last used the store ${store}, .* file in --config FILE`));
       assert.is((await storage(...args, '--config', config)).exitCode, 0, args[0]);
     }
   }));

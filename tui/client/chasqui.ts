@@ -43,7 +43,12 @@ import type { AuthorizedCalls } from './transport/authorized-calls.ts';
 import type { Backoff } from './transport/backoff.ts';
 import { eitherSignal } from './transport/timers.ts';
 import type { CallOptions, Transport } from './transport/transport.ts';
-import { knownOptions, refuseUnknownOptions } from './unknown-option-checks.ts';
+import {
+  knownOptions,
+  refuseAnyOptions,
+  refuseMisplacedOptions,
+  refuseUnknownOptions,
+} from './unknown-option-checks.ts';
 import { JobRun } from './worker/job-run.ts';
 import { RunningCallbacks } from './worker/running-callbacks.ts';
 
@@ -214,7 +219,12 @@ export class Chasqui implements AsyncDisposable {
    * Returns the latest messages of all queues and topics, or of one, newest first. They may have
    * been consumed.
    */
-  latestMessages(query: LatestQuery = {}, options: CallOptions = {}): Promise<LatestMessages> {
+  async latestMessages(
+    query: LatestQuery = {},
+    options: CallOptions = {},
+  ): Promise<LatestMessages> {
+    refuseMisplacedOptions(query, options, 'latestMessages(query, …)');
+
     return this.#calls.ask({
       ...options,
       method: 'GET',
@@ -229,7 +239,9 @@ export class Chasqui implements AsyncDisposable {
    * minute, and allows nothing else.
    * @throws ChasquiError `forbidden`, `queue_not_found`, …
    */
-  feedTicket(of: FeedOf, options: CallOptions = {}): Promise<FeedTicket> {
+  async feedTicket(of: FeedOf, options: CallOptions = {}): Promise<FeedTicket> {
+    refuseMisplacedOptions(of, options, 'feedTicket(of, …)');
+
     const call = { ...options, method: 'POST', path: feedPaths.tickets, repeatable: true } as const;
     return this.#calls.ask({ ...call, body: encodeJson(of) });
   }
@@ -237,7 +249,9 @@ export class Chasqui implements AsyncDisposable {
   /**
    * Returns rates and depths of queues. With `cursor` and `waitMs`, waits until something changes.
    */
-  stats(query: StatsQuery = {}, options: CallOptions = {}): Promise<Stats> {
+  async stats(query: StatsQuery = {}, options: CallOptions = {}): Promise<Stats> {
+    refuseMisplacedOptions(query, options, 'stats(query, …)');
+
     const call = { ...options, method: 'GET', path: statsPaths.stats, repeatable: true } as const;
     const callFor = (waitMs: number) => ({
       ...call,
@@ -253,7 +267,9 @@ export class Chasqui implements AsyncDisposable {
   /**
    * Fetches the backlog and the counts of the whole broker over time, as far as you may see them.
    */
-  history(query: HistoryQuery = {}, options: CallOptions = {}): Promise<History> {
+  async history(query: HistoryQuery = {}, options: CallOptions = {}): Promise<History> {
+    refuseMisplacedOptions(query, options, 'history(query, …)');
+
     return this.#calls.ask({
       ...options,
       method: 'GET',
@@ -264,7 +280,9 @@ export class Chasqui implements AsyncDisposable {
   }
 
   /** Lists the causes of the broker's problems, worst first, as far as you may see them. */
-  why(query: BrokerCausesQuery = {}, options: CallOptions = {}): Promise<BrokerCauses> {
+  async why(query: BrokerCausesQuery = {}, options: CallOptions = {}): Promise<BrokerCauses> {
+    refuseMisplacedOptions(query, options, 'why(query, …)');
+
     return this.#calls.ask({
       ...options,
       method: 'GET',
@@ -279,18 +297,27 @@ export class Chasqui implements AsyncDisposable {
    * Lists the times when queues and subscriptions were late or failed, newest first, as far as you
    * may see them.
    */
-  incidents(query: BrokerIncidentsQuery = {}, options: CallOptions = {}): Promise<BrokerIncidents> {
+  async incidents(
+    query: BrokerIncidentsQuery = {},
+    options: CallOptions = {},
+  ): Promise<BrokerIncidents> {
+    refuseMisplacedOptions(query, options, 'incidents(query, …)');
+
     const path = statsPaths.incidents;
     return this.#calls.ask({ ...options, method: 'GET', path, query, repeatable: true });
   }
 
   /** Returns the cluster's status, as the responding node sees it. */
-  cluster(options?: CallOptions): Promise<api.Cluster> {
+  async cluster(options?: CallOptions): Promise<api.Cluster> {
+    refuseUnknownOptions(options, 'cluster(…)');
+
     return this.#discovery.cluster(options);
   }
 
   /** Asks every known node once for its view of the cluster. Nodes that time out are omitted. */
   async clusterViews(options: CallOptions = {}): Promise<api.Cluster[]> {
+    refuseUnknownOptions(options, 'clusterViews(…)');
+
     const call = {
       ...options,
       method: 'GET',
@@ -306,6 +333,8 @@ export class Chasqui implements AsyncDisposable {
    * `--coordinator`, and why.
    */
   async waitingNodes(options: CallOptions = {}): Promise<{ url: string; reason: string }[]> {
+    refuseUnknownOptions(options, 'waitingNodes(…)');
+
     const isResponse = (body: unknown) => Object(body).waiting === true;
     const call = {
       ...options,
@@ -325,10 +354,12 @@ export class Chasqui implements AsyncDisposable {
    * Returns the newest cluster events, or all events since `cursor`. For admins. @throws
    * ChasquiError `forbidden`
    */
-  clusterEvents(
+  async clusterEvents(
     query: { readonly cursor?: string } = {},
     options: CallOptions = {},
   ): Promise<api.ClusterEvents> {
+    refuseMisplacedOptions(query, options, 'clusterEvents(query, …)');
+
     return this.#calls.ask({
       ...options,
       method: 'GET',
@@ -339,10 +370,12 @@ export class Chasqui implements AsyncDisposable {
   }
 
   /** Lists the queues and topics of each partition. Those that you may not see are only counted. */
-  partitionContents(
+  async partitionContents(
     query: PartitionContentsQuery = {},
     options: CallOptions = {},
   ): Promise<PartitionContents> {
+    refuseMisplacedOptions(query, options, 'partitionContents(query, …)');
+
     return this.#calls.ask({
       ...options,
       method: 'GET',
@@ -356,7 +389,9 @@ export class Chasqui implements AsyncDisposable {
    * Returns the settings of the whole cluster. For a closed broker, it also lists what is still
    * public.
    */
-  clusterSettings(options: CallOptions = {}): Promise<api.ClusterSettings> {
+  async clusterSettings(options: CallOptions = {}): Promise<api.ClusterSettings> {
+    refuseUnknownOptions(options, 'clusterSettings(…)');
+
     return this.#calls.ask({
       ...options,
       method: 'GET',
@@ -374,9 +409,7 @@ export class Chasqui implements AsyncDisposable {
     patch: api.ClusterSettingsPatch,
     options: CallOptions = {},
   ): Promise<api.ClusterSettings> {
-    if (patch?.historyMs !== undefined || patch?.historyBytes !== undefined) {
-      refuseUnknownOptions(options, 'updateClusterSettings(patch, …)');
-    }
+    refuseMisplacedOptions(patch, options, 'updateClusterSettings(patch, …)');
 
     const body = encodeJson(patch);
     return this.#calls.ask({
@@ -393,6 +426,8 @@ export class Chasqui implements AsyncDisposable {
    * @throws ChasquiError `node_not_found`, `node_alone`, `forbidden`
    */
   async drainNode(name: string, options: CallOptions = {}): Promise<void> {
+    refuseUnknownOptions(options, 'drainNode(name, …)');
+
     await this.#calls.call({
       ...options,
       method: 'POST',
@@ -406,6 +441,8 @@ export class Chasqui implements AsyncDisposable {
    * as `drainNode`
    */
   async undrainNode(name: string, options: CallOptions = {}): Promise<void> {
+    refuseUnknownOptions(options, 'undrainNode(name, …)');
+
     await this.#calls.call({
       ...options,
       method: 'DELETE',
@@ -421,6 +458,8 @@ export class Chasqui implements AsyncDisposable {
    * `forbidden`
    */
   async moveLeader(partition: number, node: string, options: CallOptions = {}): Promise<void> {
+    refuseUnknownOptions(options, 'moveLeader(partition, node, …)');
+
     const path = clusterPaths.leader(partition);
     const body = encodeJson({ node } satisfies api.LeaderRequest);
     await this.#calls.call({ ...options, method: 'PUT', path, body, repeatable: true });
@@ -448,6 +487,8 @@ export class Chasqui implements AsyncDisposable {
    * @throws ChasquiError `unreachable`
    */
   async ready(options: CallOptions = {}): Promise<api.Health> {
+    refuseUnknownOptions(options, 'ready(…)');
+
     const call = {
       ...options,
       method: 'GET',
@@ -465,7 +506,10 @@ export class Chasqui implements AsyncDisposable {
    * `onDead`, except the one that called it. From now on, a `request` or a `send` with `wait` has
    * at most the client's `timeoutMs` to be stored.
    */
-  close(): Promise<void> {
+  close(): Promise<void>;
+  async close(...given: unknown[]): Promise<void> {
+    refuseAnyOptions(given, 'close()', 'work(handler, { stopGraceMs }), and then close()');
+
     RunningCallbacks.forgetCallerOf(this.#closing.signal);
     this.#closed ??= this.#leave();
     return JobRun.isCallerOf(this.#closing.signal) ? Promise.resolve() : this.#closed;

@@ -8,7 +8,7 @@ import { NodeDiscovery, type OnLearned } from './nodes/node-discovery.ts';
 import type { LearnedNodes } from './nodes/node-list.ts';
 import type { Outage } from './nodes/outage-reporter.ts';
 import { AuthorizedCalls } from './transport/authorized-calls.ts';
-import type { Backoff } from './transport/backoff.ts';
+import { type Backoff, checkedBackoff } from './transport/backoff.ts';
 import {
   type FetchToken,
   fetchingTokenSource,
@@ -73,10 +73,7 @@ export interface ClientOptions {
   readonly onOutage?: ((outage: Outage) => void) | undefined;
 }
 
-/**
- * The usage of `connect` in every runtime. An address under another name would lead to another
- * broker.
- */
+/** The usage of `connect` in every runtime. */
 export const connectUsage: MethodUsage<ClientOptions> = {
   call: 'connect(…)',
   takes: {
@@ -93,8 +90,6 @@ export const connectUsage: MethodUsage<ClientOptions> = {
   },
   instead: (name) =>
     isAddress(name) ? "connect({ nodes: 'http://HOST:PORT', token })" : undefined,
-  isHarmful: (name, options) =>
-    (options.nodes ?? Reflect.get(options, 'context')) === undefined && isAddress(name),
 };
 const isAddress = (name: string): boolean =>
   /^$|ur[li]|host|^port|node|address|server|endpoint|broker|connection|context/i.test(name);
@@ -133,7 +128,7 @@ export function createClient(
     onOutage,
   };
   const timeoutMs = options.timeoutMs ?? timeoutMsDefault;
-  const backoff = options.backoff ?? backoffDefault;
+  const backoff = checkedBackoff(options.backoff) ?? backoffDefault;
   const transport = new Transport(known, { timeoutMs, backoff, onRetry: options.onRetry });
   const tokens = endpoint.tokens((...held) => refresh(transport, ...held));
   const calls = new AuthorizedCalls(transport, tokens, endpoint.longestPollMs);

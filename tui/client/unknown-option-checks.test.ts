@@ -3,7 +3,6 @@ import * as assert from 'uvu/assert';
 import { connect as connectInBrowser } from './browser.ts';
 import { type Chasqui, connect } from './client.ts';
 import { rejection } from './test/rejection.ts';
-import { warningsOf } from './test/warnings-of.ts';
 import { withEnvironment } from './test/with-environment.ts';
 import { withNodeAndClient } from './test/with-node.ts';
 
@@ -11,79 +10,154 @@ import { withNodeAndClient } from './test/with-node.ts';
 const any = (value: unknown) => value as never;
 const aborted = AbortSignal.abort();
 
-test('an option in the wrong place gets one warning that shows the correct call, and the call goes on', () =>
-  withNodeAndClient(async (client, { url }) => {
-    await client.queues.create({ name: 'q' });
-    await client.topics.create({ name: 't' });
+const message = { payload: 1 };
+
+/** Runs an action with a client that counts its requests, and checks that it has sent none. */
+async function withoutRequests(action: (client: Chasqui) => Promise<void>): Promise<void> {
+  let requests = 0;
+  const fetch = async () => {
+    requests += 1;
+    return Response.json({});
+  };
+  await using client = await connectInBrowser({ nodes: 'http://127.0.0.1:1', token: 't', fetch });
+  await action(client);
+  assert.is(requests, 0);
+}
+
+async function assertRefusals(calls: [() => unknown, string][]): Promise<void> {
+  for (const [call, advice] of calls) {
+    const error = await rejection((async () => call())());
+    assert.is(error.code, 'invalid_request', String(call));
+    assert.match(error.message, advice);
+  }
+}
+
+test('an option in the wrong place is refused with the correct call, and nothing is sent', () =>
+  withoutRequests((client) => {
     const queue = client.queue('q');
     const topic = client.topic('t');
-    const message = { payload: 1 };
-    await queue.send([message, message]);
-    const [first, second] = await queue.receiveBatch({ max: 2, requestId: 'known' });
-    const calls: [() => unknown, string][] = [
+    const { queues } = client;
+    const delay = any({ delayMs: 3_600_000 });
+    return assertRefusals([
+      [() => queue.send(message, delay), 'Write send({ payload, delayMs }).'],
+      [() => queue.send([message], any({ name: 'a' })), 'Write send({ payload, name }).'],
+      [() => queue.request(message, delay), 'Write request({ payload, delayMs }).'],
+      [() => queue.send(message, any(aborted)), 'AbortSignal in place of its options. Write send('],
+      [() => queue.send(message, any(0)), 'a number in place of its options'],
+      [() => topic.publish('', message, any({ key: 'k' })), 'publish(path, { payload, key }).'],
       [
-        () => queue.send([message, message], any({ delayMs: 5 })),
-        'Write send({ payload, delayMs }).',
+        () => queues.create({ name: 'r' }, any({ private: true })),
+        'Write queues.create({ name, private }).',
       ],
       [
-        () => queue.send(message, any(aborted)),
-        'ignores the AbortSignal in place of its options. Write send(message, {',
-      ],
-      [
-        () => topic.publish('', message, any({ key: 'k' })),
-        'Write publish(path, { payload, key }).',
-      ],
-      [
-        () => client.queues.create({ name: 'r' }, any({ maxAttempts: 1 })),
-        'queues.create({ name, maxAttempts }).',
-      ],
-      [
-        () => client.topics.create({ name: 'u' }, any({ ifNotExist: 1 })),
-        'topics.create({ name }, { ifNotExists, ',
+        () => queues.create(any({ name: 'r', ifNotExists: true })),
+        'Write queues.create({ name }, { ifNotExists }).',
       ],
       [
         () => client.subscription('s').put({ filter: 't/#' }, any({ leaseMs: 1 })),
         'put(name, { filter, leaseMs }).',
       ],
+      [() => queues.list(any({ signal: aborted })), 'Write queues.list(query, { signal }).'],
+      [() => queue.browse({}, any({ state: 'dead' })), 'with all other fields in `query`.'],
+      [() => queue.info(any({ timeout: 1 })), 'Write info({ signal, timeoutMs, requestId }).'],
+      [() => queues.info('q', any({ path: '/v1' })), 'Write info(name, { signal, '],
       [() => client.queue('q', any({ concurrency: 2 })), 'Write queue(name, { schema }).'],
+      [() => queue.work(() => {}, any({ maxAttempts: 2 })), 'Write update({ maxAttempts }).'],
+      [() => queue.work(() => {}, any({ size: 2 })), 'Write workBatch(handler, { size }).'],
+      [() => queue.work(() => {}, any({ backoff: { delay: 5 } })), 'Write backoff: { baseMs'],
+      [() => topic.latest(any({ filter: 'a' })).next(), "Write latest('#', "],
+      [() => queue.search(any({ state: 'dead' })).next(), 'Write search(text, { state }).'],
+      [() => queue.find(any({ dedupId: 'a' })), 'Write find(dedupId).'],
       [
-        () => queue.receive(any({ signal: aborted, prefetch: 2 })).next(),
-        'Write receive({ signal, max, ',
+        () => client.close(...(any([{ force: true }]) as [])),
+        'Write work(handler, { stopGraceMs })',
       ],
-      [
-        () => queue.feed(any({ signal: aborted, from: 0 })).next(),
-        'feed() ignores the option "from".',
-      ],
-      [() => topic.read(any({ offset: 0 })).next(), 'Write read({ from, '],
-      [() => queue.search('', any({ limit: 1 })).next(), 'Write search(text, { state, '],
-      [() => first!.json(any({ bigInt: true })), 'Write json({ bigint }).'],
-      [() => first!.ack(any({ done: true })), 'Write ack({ result, '],
-      [
-        () => second!.nack(any(new Error('bad'))),
-        'nack() ignores the Error in place of its options.',
-      ],
-      [
-        () => client.messages.ended(first!.id, any({ timeout: 1 })),
-        'Write ended(id, { signal, timeoutMs',
-      ],
-      [
-        () => client.messages.status(first!.id, any({ events: true })),
-        'Write status(id, { history, ',
-      ],
-      [
-        () => queue.info(any({ timeout: 1 })),
-        'GET /v1/queues/q ignores the option "timeout". Write { signal, timeoutMs',
-      ],
-      [() => queue.update({ maxAttempts: 2 }, any({ force: true })), 'ignores the option "force"'],
-      [() => connect(any({ nodes: url, timeout: 1 })), 'Write connect({ nodes, token, '],
-    ];
-    for (const [call, advice] of calls) {
-      const warnings = await warningsOf(call);
-      assert.is(warnings.length, 1, `${call}: ${warnings}`);
-      assert.match(warnings[0]!, advice);
+      [() => connect(any({ nodes: 'http://127.0.0.1:1', timeout: 1 })), 'Write connect({ nodes, '],
+    ]);
+  }));
+
+/** The methods that the SDK only calls itself. */
+const internalMethods = new Set(
+  'constructor definition settleBatch requireResults isAcked sendText endOfSent idReader retryPostponed'.split(
+    ' ',
+  ),
+);
+
+function* methodsOf(owner: object): Generator<[string, (...given: unknown[]) => unknown]> {
+  let type = Object.getPrototypeOf(owner);
+  for (; type !== Object.prototype; type = Object.getPrototypeOf(type)) {
+    for (const [name, { value }] of Object.entries(Object.getOwnPropertyDescriptors(type))) {
+      if (typeof value === 'function' && !internalMethods.has(name)) {
+        yield [name, Reflect.get(owner, name)];
+      }
     }
-    const again = () => queue.send(message, any({ delayMs: 5, unset: undefined }));
-    assert.equal(await warningsOf(() => [again(), ['q', 'r'].map(client.queue, client)][0]), []);
+  }
+}
+
+/** The arguments before the options, by the names of a method's parameters. */
+function argumentsBeforeOptions(method: object): unknown[] {
+  const list = /\(([^)]*)\)/.exec(String(method))![1]!;
+  const names = list.split(',').map((one) => /\w*/.exec(one.trim().replace('...', ''))![0]);
+  const before = names.slice(
+    0,
+    names.findIndex((name) => /^(options|given)$/.test(name)),
+  );
+  const values: Record<string, unknown> = { handler() {}, request: {} };
+  return before.map((name) => values[name] ?? 'a');
+}
+
+test('every method refuses an unknown option, and sends nothing', () =>
+  withoutRequests(async (client) => {
+    const handles = [client.queue('q'), client.topic('t'), client.subscription('s')];
+    const parts = Object.values(client).filter((part) => typeof part === 'object');
+    for (const owner of [client, ...parts, ...handles, client.messages.matches]) {
+      for (const [name, method] of methodsOf(owner)) {
+        const call = async () => {
+          const result = method.call(owner, ...argumentsBeforeOptions(method), { colour: 'red' });
+          await (Object(result).next?.() ?? result);
+          return 'no error';
+        };
+        const text = await call().catch((error: Error) => error.message);
+        assert.match(`${name}: ${text}`, /does not take the option "colour". Write /);
+      }
+    }
+  }));
+
+test('a message and a worker refuse unknown options, and stay as they are', () =>
+  withNodeAndClient(async (client) => {
+    await client.queues.create({ name: 'q' });
+    await client.queues.create({ name: 'idle' });
+    await client.queue('q').send(message);
+    const job = (await client.queue('q').receiveBatch())[0]!;
+    const worker = client.queue('idle').work(() => {});
+    const withDelay = (owner: object, name: string) => () =>
+      Reflect.get(owner, name).call(owner, { delayMs: 5 });
+
+    await assertRefusals([
+      [() => job.json(any({ bigInt: true })), 'Write json({ bigint }).'],
+      [() => job.ack(any({ done: true })), 'Write ack({ result, '],
+      [() => job.nack(any(new Error('bad'))), 'the Error in place of its options.'],
+      [() => job.extend(5_000, any({ force: true })), 'Write extend(leaseMs, { late }).'],
+      [withDelay(job, 'release'), 'nack({ delayMs, temporary: true })'],
+      [withDelay(job, 'reject'), 'nack({ delayMs, error })'],
+      [withDelay(job, 'text'), 'Write text().'],
+      [withDelay(worker, 'pause'), 'Write pause().'],
+      [withDelay(worker, 'stop'), 'work(handler, { stopGraceMs })'],
+    ]);
+    assert.equal([job.settled, worker.state], [false, 'polling']);
+  }));
+
+test("a handler's context is valid as options, and stop() and close() serve as listeners", () =>
+  withNodeAndClient(async (client) => {
+    await client.queues.create({ name: 'q' });
+    await client.queues.create({ name: 'next' });
+    const [queue, next] = ['q', 'next'].map(client.queue, client);
+    const worker = queue!.work((_, context) => next!.send(message, context), { onError() {} });
+    await queue!.send({ ...message, maxAttempts: 1 }, any({ wait: true, unset: undefined }));
+    assert.is((await next!.info()).counts.ready, 1);
+
+    await Reflect.apply(worker.stop, process, ['SIGTERM', 15]);
+    await Reflect.apply(client.close, client, [new Event('abort')]);
   }));
 
 test('an address under another name is refused, because the broker of the environment would get the calls', () =>
@@ -168,43 +242,26 @@ function deletingCalls(client: Chasqui, options: never): (() => Promise<unknown>
   ];
 }
 
-test('a call that deletes refuses any unknown option, and sends nothing', async () => {
-  let requests = 0;
-  const fetch = async () => {
-    requests += 1;
-    return Response.json({});
-  };
-  await using client = await connectInBrowser({ nodes: 'http://127.0.0.1:1', token: 't', fetch });
-  const unknownOptions = [{ dryRun: true }, { force: false }, { path: 'ana' }, { query: {} }];
-  const otherValues = ['ana', ['ana'], [], new Set(['ana']), /ana/, new Date(), true, () => true];
-  const calls = [
-    ...[...unknownOptions, ...otherValues].flatMap((given) => deletingCalls(client, any(given))),
-    () => client.definitions.plan({}, any({ prune: true, only: 'queues' })),
-    () => client.queue('q').remove(any(7)),
-    () => client.subscription('s').remove(any(7)),
-    () => client.topic('t').remove(any(7)),
-    () => client.topic('t').purge(any(7)),
-  ];
+test('a call that deletes refuses any other value in place of its options', () =>
+  withoutRequests(async (client) => {
+    const values = ['ana', ['ana'], [], new Set(['ana']), /ana/, new Date(), true, 7, () => true];
+    for (const call of values.flatMap((given) => deletingCalls(client, any(given)))) {
+      assert.match((await rejection(call())).message, /does not take .* Write /, String(call));
+    }
+  }));
 
-  for (const call of calls) {
-    assert.match((await rejection(call())).message, /does not take .* Write /, String(call));
-  }
-  assert.is(requests, 0);
-});
-
-test('a call that deletes takes the options of every call, unset options, and the index of map()', () =>
+test('a call takes the options of every call, unset options, and false', () =>
   withNodeAndClient(async (client) => {
     const { queues, definitions } = client;
     const { signal } = new AbortController();
     const shared = { signal, timeoutMs: 30_000, requestId: 'mine', path: undefined };
     const pruning = { ...shared, prune: true };
-    await definitions.apply({ queues: [...'abcde'].map((name) => ({ name })) }, shared);
+    await definitions.apply({ queues: [...'abc'].map((name) => ({ name })) }, shared);
 
     await client.queue('a').remove(shared);
     await client.queue('b').remove(any(false));
-    await warningsOf(() => Promise.all(['c', 'd'].map(any(queues.remove), queues)));
     const plan = await definitions.plan({ queues: [] }, pruning);
-    await warningsOf(() => definitions.carryOut(plan, pruning).next());
+    await definitions.carryOut(plan, pruning).next();
 
     assert.is(plan.length, 1);
     assert.equal((await queues.list()).queues, []);

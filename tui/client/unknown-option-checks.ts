@@ -1,3 +1,6 @@
+// A call refuses an option that it does not know. If it ignored one, it would do something else
+// than the program has asked for, such as to deliver a delayed message at once.
+
 import { ChasquiError } from './chasqui-error.ts';
 
 /** The options that a method takes. */
@@ -11,78 +14,98 @@ export interface MethodUsage<Options> {
    * are no object.
    */
   readonly instead?: (name: string) => string | undefined;
-  /** Whether ignoring this option would do harm. The call is then refused. */
-  readonly isHarmful?: (name: string, options: Options) => boolean;
 }
 
 export const callOptions = { signal: true, timeoutMs: true, requestId: true } as const;
 
-/**
- * The warnings that were printed. Each is printed once, because a call may be made a million times.
- */
-const warnings = new Set<string>();
-const warningsMax = 1_000;
+/** The options that belong in the last argument, and never in a request. */
+const lastArgumentOptions = [...Object.keys(callOptions), 'ifNotExists'];
 
-/**
- * Returns the options that a method knows, and warns about the others.
- * @throws ChasquiError `invalid_request` if ignoring an option would do harm.
- */
-export function knownOptions<Options extends object>(
-  options: Options | undefined,
+/** The error for the first option that a method does not take. An undefined value is no option. */
+export function unknownOptionError<Options extends object>(
+  options: Options | false | undefined,
   usage: MethodUsage<Options>,
-): Options {
-  if (options === undefined || options === null) {
-    return {} as Options;
+): ChasquiError | undefined {
+  // A program may write `isCareful && { ifEmpty: true }`.
+  if (options === undefined || options === null || options === false) {
+    return undefined;
   }
+
   const kind = kindOf(options);
   if (kind !== undefined) {
-    complain(
-      usage,
-      `${kind} in place of its options`,
-      usage.instead?.(''),
-      usage.isHarmful?.('', {} as Options),
-    );
-    return {} as Options;
+    return refusal(usage, `${kind} in place of its options`, usage.instead?.(''));
   }
-  let known = options;
-  for (const name in options) {
-    if (
-      Object.hasOwn(usage.takes, name) ||
-      options[name] === undefined ||
-      !Object.hasOwn(options, name)
-    ) {
-      continue;
+  for (const name of Object.keys(options)) {
+    if (!Object.hasOwn(usage.takes, name) && options[name as keyof Options] !== undefined) {
+      return refusal(usage, `the option ${JSON.stringify(name)}`, usage.instead?.(name));
     }
-    complain(
-      usage,
-      `the option ${JSON.stringify(name)}`,
-      usage.instead?.(name),
-      usage.isHarmful?.(name, options),
-    );
-    known = { ...known, [name]: undefined };
   }
-  return known;
+  return undefined;
 }
 
 /**
- * Checks the options of a call that deletes or acts on everything. If it ignored one, it could do
- * more than the program asked for. `own` lists its options besides those of every call.
- * @throws ChasquiError `invalid_request` for an unknown option that has a value.
+ * Returns the options of a call as an object.
+ * @throws ChasquiError `invalid_request` for an option that the method does not take.
+ */
+export function knownOptions<Options extends object>(
+  options: Options | false | undefined,
+  usage: MethodUsage<Options>,
+): Options {
+  const error = unknownOptionError(options, usage);
+  if (error !== undefined) {
+    throw error;
+  }
+  return options || ({} as Options);
+}
+
+/**
+ * Checks the options of a call to a node. `own` lists its options besides those of every call.
+ * @throws ChasquiError `invalid_request`
  */
 export function refuseUnknownOptions<Options extends object>(
   options: Options | false | undefined,
   call: string,
   own?: Partial<MethodUsage<Options>['takes']>,
 ): void {
-  // A program may write `isCareful && { ifEmpty: true }`.
-  if (options === false) {
-    return;
-  }
+  knownOptions<object>(options, { call, takes: { ...own, ...callOptions } });
+}
 
-  // `names.map(queues.remove, queues)` passes an index as the second argument.
-  const mayBeIndex = typeof options === 'number' && /\(\w+, …/.test(call);
-  const takes = { ...own, ...callOptions };
-  knownOptions<object>(options, { call, takes, isHarmful: () => !mayBeIndex });
+/**
+ * Checks a call that takes a request, such as a query or a patch, and then options. `call` names
+ * the request before its `…`. Only the node knows all fields of a request, and refuses the others.
+ * @throws ChasquiError `invalid_request`
+ */
+export function refuseMisplacedOptions(
+  request: unknown,
+  options: object | undefined,
+  call: string,
+): void {
+  refuseOptionsInRequest(request, call);
+
+  const [, requestName] = /(\w+), …/.exec(call)!;
+  const instead = () =>
+    `${withOptions(call, callOptions)}, with all other fields in \`${requestName}\``;
+  knownOptions<object>(options, { call, takes: callOptions, instead });
+}
+
+/** Checks that a request has none of the options that follow it. @throws ChasquiError */
+export function refuseOptionsInRequest(request: unknown, call: string): void {
+  const name = lastArgumentOptions.find((one) => Object(request)[one] !== undefined);
+  if (name !== undefined && (name !== 'ifNotExists' || /(create|put)\(/.test(call))) {
+    const what = `the option ${JSON.stringify(name)} in this argument`;
+    throw refusal({ call, takes: { [name]: true } }, what);
+  }
+}
+
+/**
+ * Checks that the first of some arguments is no object of options. A method without options may
+ * serve as a listener, so only a plain object counts. `advice` names the right call.
+ * @throws ChasquiError `invalid_request`
+ */
+export function refuseAnyOptions([given]: readonly unknown[], call: string, advice = call): void {
+  if (Object(given).constructor?.name === 'Object') {
+    knownOptions(given as object, { call, takes: {}, instead: () => advice });
+  }
 }
 
 /** Describes a value that is no object of options. */
@@ -98,26 +121,16 @@ function kindOf(value: unknown): string | undefined {
   return name && `the ${name}`;
 }
 
-function complain<Options>(
-  { call, takes }: MethodUsage<Options>,
-  what: string,
-  correctCall?: string,
-  isHarmful = false,
-): void {
-  const method = `${call.slice(0, call.indexOf('('))}()`;
-  const advice = `Write ${correctCall ?? call.replace('…', `{ ${Object.keys(takes).join(', ')} }`)}.`;
-  if (isHarmful) {
-    throw new ChasquiError('invalid_request', {
-      detail: `${method} does not take ${what}. ${advice}`,
-    });
-  }
-  warnOnce(`${method} ignores ${what}. ${advice}`);
-}
+const withOptions = (call: string, takes: object): string =>
+  call.replace('…', `{ ${Object.keys(takes).join(', ')} }`);
 
-export function warnOnce(text: string): void {
-  if (warnings.has(text) || warnings.size >= warningsMax) {
-    return;
-  }
-  warnings.add(text);
-  console.warn(`chasqui: ${text}`);
+function refusal(
+  { call, takes }: { readonly call: string; readonly takes: object },
+  what: string,
+  correctCall = withOptions(call, takes),
+): ChasquiError {
+  const method = `${call.slice(0, call.indexOf('('))}()`;
+  return new ChasquiError('invalid_request', {
+    detail: `${method} does not take ${what}. Write ${correctCall}.`,
+  });
 }

@@ -70,6 +70,8 @@ export class Definitions {
    * admins get users and grants.
    */
   async export(options: ExportOptions = {}): Promise<DefinitionSet> {
+    refuseUnknownOptions(options, 'export(…)', { onWarning: true });
+
     const { onWarning = console.warn, ...call } = options;
     const { existing, isAdmin } = await this.#read(call);
     const all = [...existing.values()];
@@ -94,11 +96,9 @@ export class Definitions {
    * @throws ChasquiError `invalid_request`, with an issue for each mistake in the definitions.
    */
   async plan(wanted: DefinitionSet, options: PlanOptions = {}) {
-    const { prune = false, deleteMessages: _, onWarning = console.warn, ...call } = options;
-    if (prune) {
-      refuseUnknownOptions(options, 'plan(definitions, …)', planOptions);
-    }
+    refuseUnknownOptions(options, 'plan(definitions, …)', planOptions);
 
+    const { prune = false, deleteMessages: _, onWarning = console.warn, ...call } = options;
     const { definitions, issues } = checkDefinitions(wanted);
     if (issues.length > 0) {
       throw refusal(issues);

@@ -3,11 +3,16 @@ import { decodeUtf8, joinBytes } from '../../../proto/shared/bytes.ts';
 import { jobNameOf } from '../../../proto/shared/text/job-name-header.ts';
 import { parseExactJson } from '../../../proto/shared/text/json/exact-json.ts';
 import { reviveBigint } from '../../../proto/shared/text/json/json-format.ts';
-import { knownOptions } from '../unknown-option-checks.ts';
+import { knownOptions, type MethodUsage, refuseAnyOptions } from '../unknown-option-checks.ts';
 import { isRawPayload, payloadBytes } from './payload-bytes.ts';
 
 /** The fields that every message from the broker has. */
 export type PublishedJson = Omit<FeedMessageJson, 'queue' | 'dueAt'>;
+
+const jsonUsage: MethodUsage<{ readonly bigint?: boolean }> = {
+  call: 'json(…)',
+  takes: { bigint: true },
+};
 
 /** The content and the metadata of a stored message. */
 export class PublishedMessage<Payload = unknown> {
@@ -92,8 +97,7 @@ export class PublishedMessage<Payload = unknown> {
    * @throws SyntaxError when it is not JSON.
    */
   json<T extends Payload = Payload>(options?: { readonly bigint?: boolean }): T {
-    const bigint =
-      options && knownOptions(options, { call: 'json(…)', takes: { bigint: true } }).bigint;
+    const bigint = options === undefined ? undefined : knownOptions(options, jsonUsage).bigint;
     if (this.#checked !== undefined) {
       return this.#checked.value as T;
     }
@@ -114,12 +118,16 @@ export class PublishedMessage<Payload = unknown> {
   }
 
   /** The payload as it was sent, read as UTF-8. */
-  text(): string {
+  text(): string;
+  text(...given: unknown[]): string {
+    refuseAnyOptions(given, 'text()');
     return decodeUtf8(payloadBytes(this.#json));
   }
 
   /** The payload as it was sent. */
-  bytes(): Uint8Array {
+  bytes(): Uint8Array;
+  bytes(...given: unknown[]): Uint8Array {
+    refuseAnyOptions(given, 'bytes()');
     return joinBytes([payloadBytes(this.#json)]);
   }
 }

@@ -4,7 +4,12 @@ import { holdScopes } from '../../../proto/nack-hold-types.ts';
 import { type AckOptions, encodeResult } from '../resources/job-result-encoding.ts';
 import { invalidFieldError } from '../send/encode-json.ts';
 import { roundUpDelay } from '../send/round-up-delay.ts';
-import { knownOptions, type MethodUsage } from '../unknown-option-checks.ts';
+import {
+  knownOptions,
+  type MethodUsage,
+  refuseAnyOptions,
+  unknownOptionError,
+} from '../unknown-option-checks.ts';
 import { truncateReason } from './failure-text.ts';
 import { PublishedMessage } from './published-message.ts';
 import type { Settlement } from './settlement-types.ts';
@@ -42,6 +47,16 @@ const nackUsage: MethodUsage<NackOptions> = {
   call: 'nack(…)',
   takes: { delayMs: true, error: true, temporary: true, hold: true },
 };
+const extendUsage: MethodUsage<Pick<AckOptions, 'late'>> = {
+  call: 'extend(leaseMs, …)',
+  takes: { late: true },
+};
+const releaseUsage: MethodUsage<object> = {
+  call: 'release()',
+  takes: {},
+  instead: () => 'release(), or nack({ delayMs, temporary: true }) for a delay',
+};
+const rejectAdvice = 'reject(reason) with a text, or nack({ delayMs, error }) for a retry';
 
 /** A message that is leased to this program until it is settled or `leaseUntil` has passed. */
 export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload> {
@@ -219,8 +234,9 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
    * the lease is no longer valid.
    */
   ack(options?: AckOptions): Promise<void> {
-    if (options !== undefined) {
-      knownOptions(options, ackUsage);
+    const refusal = unknownOptionError(options, ackUsage);
+    if (refusal !== undefined) {
+      return Promise.reject(refusal);
     }
     if (options?.result !== undefined) {
       return this.#ackWithResult(options);
@@ -269,7 +285,11 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
   }
 
   /** Makes the message a dead letter at once. */
-  async reject(reason?: string): Promise<void> {
+  reject(reason?: string): Promise<void>;
+  async reject(reason?: string, ...more: unknown[]): Promise<void> {
+    refuseAnyOptions([reason], 'reject()', rejectAdvice);
+    refuseAnyOptions(more, 'reject()', rejectAdvice);
+
     this.#failure = reason;
     this.#outcome = await this.#end({
       kind: 'reject',
@@ -282,7 +302,10 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
    * Gives the message back to the broker unprocessed. No delivery attempt is counted. For a
    * cancelled job, it frees the job's slot under the queue's limits.
    */
-  async release(): Promise<void> {
+  release(): Promise<void>;
+  async release(options?: object): Promise<void> {
+    knownOptions(options, releaseUsage);
+
     await this.#end({ kind: 'release', lease: this.lease });
     this.#isReleased = true;
   }
@@ -292,6 +315,7 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
    * lease that has expired.
    */
   async extend(leaseMs: number, options?: Pick<AckOptions, 'late'>): Promise<Date> {
+    knownOptions(options, extendUsage);
     requireIntegerInRange('leaseMs', leaseMs, limits.leaseMsMin, limits.leaseMsMax);
 
     // A heartbeat that leaves during this call must not shorten the lease either.

@@ -14,7 +14,7 @@ import { accessPaths } from '../../../proto/http/paths.ts';
 import { encodeJson } from '../send/encode-json.ts';
 import { RestCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions } from '../transport/transport.ts';
-import { refuseUnknownOptions } from '../unknown-option-checks.ts';
+import { refuseMisplacedOptions, refuseUnknownOptions } from '../unknown-option-checks.ts';
 
 /**
  * Manages grants. A grant gives a user permissions on private resources or on those of other
@@ -25,7 +25,9 @@ export class Grants extends RestCalls {
    * Lists your own grants or, with `name`, the grants on a resource that you own. Admins see all
    * grants.
    */
-  list(query: ListGrantsQuery = {}, options: CallOptions = {}): Promise<GrantPage> {
+  async list(query: ListGrantsQuery = {}, options: CallOptions = {}): Promise<GrantPage> {
+    refuseMisplacedOptions(query, options, 'grants.list(query, …)');
+
     return this.calls.ask({
       ...options,
       method: 'GET',
@@ -42,19 +44,24 @@ export class Grants extends RestCalls {
    * of one `owner`.
    * @throws ChasquiError `user_not_found`, `forbidden`
    */
-  put(
+  async put(
     username: string,
     pattern: string,
     rights: GrantRequest['rights'],
-    { owner, ...options }: CallOptions & { readonly owner?: string | undefined } = {},
+    given: CallOptions & { readonly owner?: string | undefined } = {},
   ): Promise<Grant> {
+    refuseUnknownOptions(given, 'grants.put(username, pattern, rights, …)', { owner: true });
+
+    const { owner, ...options } = given;
     const path = accessPaths.grant(username, pattern);
     const body = encodeJson({ rights, ...(owner && { owner }) });
     return this.calls.ask({ ...options, method: 'PUT', path, body, repeatable: true });
   }
 
   /** Says whether a user may perform an action on a name or an address, and by which rule. */
-  explain(query: AccessQuery, options: CallOptions = {}): Promise<AccessExplanation> {
+  async explain(query: AccessQuery, options: CallOptions = {}): Promise<AccessExplanation> {
+    refuseMisplacedOptions(query, options, 'grants.explain(query, …)');
+
     return this.calls.ask({
       ...options,
       method: 'GET',
@@ -76,7 +83,9 @@ export class Grants extends RestCalls {
 /** Manages your service tokens: long-lived access tokens for programs. */
 export class ServiceTokens extends RestCalls {
   /** Creates a token. The result contains its secret, which is never shown again. */
-  create(request: CreateServiceToken, options: CallOptions = {}): Promise<NewServiceToken> {
+  async create(request: CreateServiceToken, options: CallOptions = {}): Promise<NewServiceToken> {
+    refuseMisplacedOptions(request, options, 'tokens.create(request, …)');
+
     const body = encodeJson(request);
     return this.calls.ask({
       ...options,
@@ -88,7 +97,9 @@ export class ServiceTokens extends RestCalls {
   }
 
   /** Lists your own tokens, oldest first. */
-  list(options: CallOptions = {}): Promise<ServiceToken[]> {
+  async list(options: CallOptions = {}): Promise<ServiceToken[]> {
+    refuseUnknownOptions(options, 'tokens.list(…)');
+
     return this.#list(accessPaths.tokens, options);
   }
 
@@ -96,7 +107,9 @@ export class ServiceTokens extends RestCalls {
    * Lists a user's tokens, oldest first; for admins.
    * @throws ChasquiError `user_not_found`, `forbidden`.
    */
-  listOf(username: string, options: CallOptions = {}): Promise<ServiceToken[]> {
+  async listOf(username: string, options: CallOptions = {}): Promise<ServiceToken[]> {
+    refuseUnknownOptions(options, 'tokens.listOf(username, …)');
+
     return this.#list(accessPaths.tokensOf(username), options);
   }
 

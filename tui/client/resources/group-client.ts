@@ -32,13 +32,21 @@ import { suggestsWrongAddress } from '../transport/proxy-response.ts';
 import { RetryBudget } from '../transport/retry-budget.ts';
 import { eitherSignal } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
-import { knownOptions, type MethodUsage } from '../unknown-option-checks.ts';
+import {
+  callOptions,
+  knownOptions,
+  type MethodUsage,
+  refuseMisplacedOptions,
+  refuseUnknownOptions,
+} from '../unknown-option-checks.ts';
 import { handlerOf, type NamedHandlers, notAFunctionError } from '../worker/named-handlers.ts';
 import {
   type CheckedWorkOptions,
   checkWorkOptions,
   type WorkBatchOptions,
   type WorkOptions,
+  workBatchUsage,
+  workUsage,
 } from '../worker/work-options.ts';
 import { type BatchHandler, type Handler, Worker, type WorkerOptions } from '../worker/worker.ts';
 import { startWorker, type WorkerHandle } from '../worker/worker-handle.ts';
@@ -107,6 +115,11 @@ export interface BatchOptions extends CallOptions {
   /** The name shown in the list of consumers. Default: the user name. */
   readonly consumer?: string | undefined;
 }
+
+const batchUsage: MethodUsage<BatchOptions> = {
+  call: 'receiveBatch(…)',
+  takes: { max: true, waitMs: true, leaseMs: true, consumer: true, ...callOptions },
+};
 
 /** The fields of a `Queue` or `Subscription` that its handle reads. */
 interface GroupFacts extends GroupIdentity {
@@ -178,7 +191,7 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
    * @throws (rejects with) ChasquiError `queue_not_found`, `subscription_not_found`, …
    */
   async receiveBatch(options: BatchOptions = {}): Promise<ReceivedMessage<Payload>[]> {
-    const { signal, timeoutMs, requestId, ...fields } = options;
+    const { signal, timeoutMs, requestId, ...fields } = knownOptions(options, batchUsage);
     const request = Object.fromEntries(
       Object.entries(fields).filter(([, value]) => value !== undefined),
     );
@@ -221,8 +234,8 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
     return startWorker(() => {
       const handle = handlerOf(handler);
       const one: BatchHandler = (messages, context) => handle(messages[0]!, context);
-      const own = checkWorkOptions(options, 'work', 'results');
-      const batch = { size: 1, waitMs: 0 };
+      const own = checkWorkOptions(options, workUsage);
+      const batch = { size: 1, waitMs: 0, hasFail: false };
       return this.#worker(one, own, { batch, worksAhead: Boolean(own.prefetch) });
     });
   }
@@ -240,11 +253,11 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
       const size = requireIntegerInRange('size', options.size ?? 10, 1, limits.receiveMax);
       const waitMs = requireIntegerInRange('waitMs', options.waitMs ?? 0, 0, limits.leaseMsMax);
       const shared = {
-        ...checkWorkOptions(options, 'workBatch', 'size'),
+        ...checkWorkOptions(options, workBatchUsage),
         waitMs: undefined,
         results: false,
       };
-      const batch = { size, waitMs };
+      const batch = { size, waitMs, hasFail: true };
       return this.#worker(handler as BatchHandler, shared, { batch, worksAhead: false });
     });
   }
@@ -297,7 +310,9 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
   /**
    * Lists the times when the queue or subscription was late or failed, newest first.
    */
-  incidents(options?: CallOptions): Promise<Incident[]> {
+  async incidents(options?: CallOptions): Promise<Incident[]> {
+    refuseUnknownOptions(options, 'incidents(…)');
+
     return this.#groups.incidents(this.name, options);
   }
 
@@ -305,32 +320,44 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
    * Fetches the options, message counts and rates.
    * @throws ChasquiError `queue_not_found`, `subscription_not_found`.
    */
-  info(options?: CallOptions): Promise<View> {
+  async info(options?: CallOptions): Promise<View> {
+    refuseUnknownOptions(options, 'info(…)');
+
     return this.#groups.info(this.name, options);
   }
 
   /** Changes only the given options. */
-  update(patch: QueueOptionsPatch, options?: CallOptions): Promise<View> {
+  async update(patch: QueueOptionsPatch, options?: CallOptions): Promise<View> {
+    refuseMisplacedOptions(patch, options, 'update(patch, …)');
+
     return this.#groups.update(this.name, patch, options);
   }
 
   /** Pauses delivery. Sending still works. */
-  pause(options?: CallOptions): Promise<void> {
+  async pause(options?: CallOptions): Promise<void> {
+    refuseUnknownOptions(options, 'pause(…)');
+
     return this.#groups.pause(this.name, options);
   }
 
   /** Resumes delivery, and ends workers' holds. */
-  resume(options?: CallOptions): Promise<void> {
+  async resume(options?: CallOptions): Promise<void> {
+    refuseUnknownOptions(options, 'resume(…)');
+
     return this.#groups.resume(this.name, options);
   }
 
   /** Lists the current consumers. */
-  consumers(options?: CallOptions): Promise<Consumer[]> {
+  async consumers(options?: CallOptions): Promise<Consumer[]> {
+    refuseUnknownOptions(options, 'consumers(…)');
+
     return this.#groups.consumers(this.name, options);
   }
 
   /** Lists the acks, failures and run time of each process, also of those that have left. */
-  workers(options?: CallOptions): Promise<WorkerInfo[]> {
+  async workers(options?: CallOptions): Promise<WorkerInfo[]> {
+    refuseUnknownOptions(options, 'workers(…)');
+
     return this.#groups.workers(this.name, options);
   }
 
@@ -361,7 +388,9 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
   }
 
   /** Returns one page of messages without consuming them. The default `state` is ready. */
-  browse(query?: BrowseQuery, options?: CallOptions): Promise<BrowsePage> {
+  async browse(query?: BrowseQuery, options?: CallOptions): Promise<BrowsePage> {
+    refuseMisplacedOptions(query, options, 'browse(query, …)');
+
     return this.#groups.messages.browse(this.name, query, options);
   }
 
@@ -372,6 +401,8 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
     query?: FinishedQuery,
     options?: CallOptions,
   ): Promise<FinishedJobs<Result>> {
+    refuseMisplacedOptions(query, options, 'finished(query, …)');
+
     return decodeFinishedPage(await this.#groups.messages.finished(this.name, query, options));
   }
 
@@ -421,7 +452,9 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
    * Returns the number of postponed messages, and the rule of `postpone`. A rule stays after its
    * `until` while it still has postponed messages.
    */
-  postponement(options?: CallOptions): Promise<Postponement> {
+  async postponement(options?: CallOptions): Promise<Postponement> {
+    refuseUnknownOptions(options, 'postponement(…)');
+
     return this.#groups.messages.matches.postponement(this.name, options);
   }
 

@@ -21,6 +21,7 @@ import {
   callOptions,
   knownOptions,
   type MethodUsage,
+  refuseMisplacedOptions,
   refuseUnknownOptions,
 } from '../unknown-option-checks.ts';
 import { fetchDefinition } from './fetch-definition.ts';
@@ -47,7 +48,6 @@ const whyUsage: MethodUsage<WhyOptions> = {
 const purgeUsage: MethodUsage<PurgeRequest> = {
   call: 'purge(…, options)',
   takes: { scope: true },
-  isHarmful: () => true,
 };
 
 /** REST calls that queues and subscriptions share. */
@@ -66,7 +66,9 @@ export class Groups<View> extends RestCalls {
    * Fetches the options and message counts of a queue or subscription.
    * @throws ChasquiError `queue_not_found`, `subscription_not_found`.
    */
-  info(name: string, options: CallOptions = {}): Promise<View> {
+  async info(name: string, options: CallOptions = {}): Promise<View> {
+    refuseUnknownOptions(options, 'info(name, …)');
+
     return this.calls.ask({
       ...options,
       method: 'GET',
@@ -103,6 +105,8 @@ export class Groups<View> extends RestCalls {
 
   /** Lists the times when a queue or subscription was late or failed, newest first. */
   async incidents(name: string, options: CallOptions = {}): Promise<Incident[]> {
+    refuseUnknownOptions(options, 'incidents(name, …)');
+
     const { incidents } = await this.calls.ask<{ incidents: Incident[] }>({
       ...options,
       method: 'GET',
@@ -116,7 +120,13 @@ export class Groups<View> extends RestCalls {
    * Fetches the backlog and the counts of a queue or subscription over time, with events and
    * errors.
    */
-  history(name: string, query: HistoryQuery = {}, options: CallOptions = {}): Promise<History> {
+  async history(
+    name: string,
+    query: HistoryQuery = {},
+    options: CallOptions = {},
+  ): Promise<History> {
+    refuseMisplacedOptions(query, options, 'history(name, query, …)');
+
     return this.calls.ask({
       ...options,
       method: 'GET',
@@ -128,6 +138,8 @@ export class Groups<View> extends RestCalls {
 
   /** Pauses delivery. Sending still works. @throws ChasquiError `forbidden`. */
   async pause(name: string, options: CallOptions = {}): Promise<void> {
+    refuseUnknownOptions(options, 'pause(name, …)');
+
     await this.calls.call({
       ...options,
       method: 'POST',
@@ -138,6 +150,8 @@ export class Groups<View> extends RestCalls {
 
   /** Resumes delivery, and ends workers' holds. @throws ChasquiError `forbidden`. */
   async resume(name: string, options: CallOptions = {}): Promise<void> {
+    refuseUnknownOptions(options, 'resume(name, …)');
+
     await this.calls.call({
       ...options,
       method: 'POST',
@@ -148,9 +162,7 @@ export class Groups<View> extends RestCalls {
 
   /** Changes only the given options. @throws ChasquiError `forbidden`. */
   async update(name: string, patch: QueueOptionsPatch, options: CallOptions = {}): Promise<View> {
-    if (deletingOptionsIn('queue', patch)) {
-      refuseUnknownOptions(options, 'update(patch, …)');
-    }
+    refuseMisplacedOptions(patch, options, 'update(name, patch, …)');
 
     const body = encodeJson(patch);
     return this.calls.ask({
@@ -166,11 +178,13 @@ export class Groups<View> extends RestCalls {
    * Counts the messages that `update` would delete with these options. Changes nothing.
    * @throws ChasquiError `forbidden`.
    */
-  previewUpdate(
+  async previewUpdate(
     name: string,
     patch: QueueOptionsPatch,
     options: CallOptions = {},
   ): Promise<UpdatePreview> {
+    refuseMisplacedOptions(patch, options, 'previewUpdate(name, patch, …)');
+
     const query = deletingOptionsIn('queue', patch);
     return previewUpdate(this.calls, this.paths.updatePreview(name), query, options);
   }
@@ -199,6 +213,8 @@ export class Groups<View> extends RestCalls {
 
   /** Lists the current consumers. */
   async consumers(name: string, options: CallOptions = {}): Promise<Consumer[]> {
+    refuseUnknownOptions(options, 'consumers(name, …)');
+
     const path = this.paths.consumers(name);
     return (
       await this.calls.ask<ConsumerList>({ ...options, method: 'GET', path, repeatable: true })
@@ -210,6 +226,8 @@ export class Groups<View> extends RestCalls {
    * `forbidden`.
    */
   async workers(name: string, options: CallOptions = {}): Promise<WorkerInfo[]> {
+    refuseUnknownOptions(options, 'workers(name, …)');
+
     const path = this.paths.workers(name);
     return (await this.calls.ask<WorkerList>({ ...options, method: 'GET', path, repeatable: true }))
       .workers;

@@ -11,7 +11,7 @@ import { messagePaths, queuePaths } from '../../../proto/http/paths.ts';
 import type { MessageEnd } from '../../../proto/http/wait-for-result-schemas.ts';
 import { randomId } from '../../../proto/shared/bytes.ts';
 import { encodeJson, isErrorOrRegExp } from '../send/encode-json.ts';
-import { ResultWaiter, type WaitOptions } from '../send/result-waiter.ts';
+import { type DigestWaitOptions, ResultWaiter, type WaitOptions } from '../send/result-waiter.ts';
 import { type SendResponse, sendResponseOf, withoutOwnRetry } from '../send/send-body.ts';
 import type { Sender } from '../send/sender.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
@@ -38,6 +38,11 @@ export interface SendOptions extends CallOptions {
 const sendUsage: MethodUsage<SendOptions> = {
   call: 'messages.send(messages, …)',
   takes: { idempotencyKey: true, ...callOptions },
+};
+// A shared poll cannot carry the `requestId`, but programs pass the same options to all calls.
+const waitUsage: MethodUsage<WaitOptions & CallOptions> = {
+  call: 'ended(id, …)',
+  takes: { onProgress: true, ...callOptions },
 };
 const statusUsage: MethodUsage<CallOptions & MessageStatusQuery> = {
   call: 'status(id, …)',
@@ -133,7 +138,7 @@ export class Messages extends GroupMessages {
    * of SQS.
    * @throws ChasquiError `message_not_found`, `message_gone`, `invalid_message_id`.
    */
-  status(id: string, options: CallOptions & MessageStatusQuery = {}): Promise<MessageStatus> {
+  async status(id: string, options: CallOptions & MessageStatusQuery = {}): Promise<MessageStatus> {
     const { history, payloadText, ...rest } = knownOptions(options, statusUsage);
     return this.#calls.ask({
       ...rest,
@@ -154,7 +159,12 @@ export class Messages extends GroupMessages {
   }
 
   /** Waits like `ended`, but leaves the result's exact bytes in `resultBase64`. */
-  endedRaw(id: string, options?: WaitOptions): Promise<MessageEnd> {
+  async endedRaw(id: string, options?: WaitOptions): Promise<MessageEnd> {
+    return this.#waiter.wait(id, knownOptions(options, waitUsage));
+  }
+
+  /** Waits like `endedRaw`, for a message that this client has just sent. @internal */
+  async endOfSent(id: string, options: DigestWaitOptions): Promise<MessageEnd> {
     return this.#waiter.wait(id, options);
   }
 }

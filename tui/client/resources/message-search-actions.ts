@@ -16,7 +16,13 @@ import { encodeJson } from '../send/encode-json.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions } from '../transport/rest-call-types.ts';
 import { sleep } from '../transport/timers.ts';
-import { callOptions, knownOptions, type MethodUsage } from '../unknown-option-checks.ts';
+import {
+  callOptions,
+  knownOptions,
+  type MethodUsage,
+  refuseMisplacedOptions,
+  refuseUnknownOptions,
+} from '../unknown-option-checks.ts';
 
 interface IdSelection {
   readonly state: Matches['state'];
@@ -114,12 +120,10 @@ export interface PostponeOptions extends CallOptions {
 const countUsage: MethodUsage<CountOptions> = {
   call: 'countMatches(search, …)',
   takes: { state: true, onLooked: true, ...callOptions },
-  isHarmful: () => true,
 };
 const deleteUsage: MethodUsage<DeleteMatchesOptions> = {
   call: 'deleteMatches(matches, …)',
   takes: { onProgress: true, ...callOptions },
-  isHarmful: () => true,
 };
 const postponeUsage: MethodUsage<PostponeOptions> = {
   call: 'postpone(search, …)',
@@ -132,7 +136,6 @@ const postponeUsage: MethodUsage<PostponeOptions> = {
     onProgress: true,
     ...callOptions,
   },
-  isHarmful: () => true,
 };
 
 /** The interval between two checks whether a new rule has caught up. */
@@ -151,7 +154,9 @@ export class GroupMatches {
   }
 
   /** Returns one page of the ids of matches. */
-  page(group: string, query: MatchesQuery, options: CallOptions = {}): Promise<MatchesPage> {
+  async page(group: string, query: MatchesQuery, options: CallOptions = {}): Promise<MatchesPage> {
+    refuseMisplacedOptions(query, options, 'page(group, query, …)');
+
     return this.#calls.ask({
       ...options,
       method: 'GET',
@@ -254,7 +259,9 @@ export class GroupMatches {
   }
 
   /** Returns the number of postponed messages, and the rule of `postpone`. */
-  postponement(group: string, options: CallOptions = {}): Promise<Postponement> {
+  async postponement(group: string, options: CallOptions = {}): Promise<Postponement> {
+    refuseUnknownOptions(options, 'postponement(group, …)');
+
     return this.#calls.ask({
       ...options,
       method: 'GET',

@@ -7,7 +7,7 @@ import type {
 import { clientPaths } from '../../../proto/http/paths.ts';
 import { RestCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions } from '../transport/transport.ts';
-import { refuseUnknownOptions } from '../unknown-option-checks.ts';
+import { refuseMisplacedOptions, refuseUnknownOptions } from '../unknown-option-checks.ts';
 
 /**
  * Shows and manages the MQTT clients of all nodes. A user manages their own clients, and an admin
@@ -18,7 +18,9 @@ export class MqttClients extends RestCalls {
    * Returns one page of the clients that are connected or have a session. Pass its `cursor` to get
    * the next page.
    */
-  list(query: ListClientsQuery = {}, options: CallOptions = {}): Promise<MqttClientPage> {
+  async list(query: ListClientsQuery = {}, options: CallOptions = {}): Promise<MqttClientPage> {
+    refuseMisplacedOptions(query, options, 'clients.list(query, …)');
+
     return this.calls.ask({
       ...options,
       method: 'GET',
@@ -32,7 +34,9 @@ export class MqttClients extends RestCalls {
    * Fetches a client's state, and why it may get no messages. @throws ChasquiError
    * `client_not_found`, `forbidden`.
    */
-  info(user: string, client: string, options: CallOptions = {}): Promise<MqttClient> {
+  async info(user: string, client: string, options: CallOptions = {}): Promise<MqttClient> {
+    refuseUnknownOptions(options, 'clients.info(user, client, …)');
+
     return this.calls.ask({
       ...options,
       method: 'GET',
@@ -45,7 +49,13 @@ export class MqttClients extends RestCalls {
    * Closes a client's connection. A persistent session stays. @throws ChasquiError
    * `client_not_found`, `forbidden`.
    */
-  disconnect(user: string, client: string, options: CallOptions = {}): Promise<DisconnectResult> {
+  async disconnect(
+    user: string,
+    client: string,
+    options: CallOptions = {},
+  ): Promise<DisconnectResult> {
+    refuseUnknownOptions(options, 'clients.disconnect(user, client, …)');
+
     return this.calls.ask({
       ...options,
       method: 'POST',

@@ -1,6 +1,6 @@
 import type { SettleResults } from '../../../proto/http/messages.ts';
 import { type NotHeldReason, notHeldReasons } from '../../../proto/nack-hold-types.ts';
-import { warnOnce } from '../unknown-option-checks.ts';
+import { warnOnce } from '../warn-once.ts';
 
 /** Prints each reason why a nack has held nothing, once. */
 export function warnOfRefusedHolds(group: string, results: SettleResults['results']): void {

@@ -18,7 +18,9 @@ import {
   callOptions,
   knownOptions,
   type MethodUsage,
+  refuseAnyOptions,
   refuseUnknownOptions,
+  unknownOptionError,
 } from '../unknown-option-checks.ts';
 import { recordCancelPrefix } from '../worker/self-settled-jobs.ts';
 import { GroupClient, type GroupDependencies } from './group-client.ts';
@@ -30,6 +32,11 @@ const sendUsage: MethodUsage<Partial<SendAndWaitOptions>> = {
   call: 'send(message, …)',
   takes: { wait: true, onProgress: true, onEnd: true, ...callOptions },
   instead: (name) => (isMessageField(name) ? `send({ payload, ${name} })` : undefined),
+};
+const requestUsage: MethodUsage<Partial<SendAndWaitOptions>> = {
+  ...sendUsage,
+  call: 'request(message, …)',
+  instead: (name) => (isMessageField(name) ? `request({ payload, ${name} })` : undefined),
 };
 
 /** Dependencies shared by all queue handles of one client. */
@@ -78,9 +85,13 @@ export class QueueClient<Input = unknown, Output = Input> extends GroupClient<Qu
   send(messages: readonly OutgoingMessage<Input>[], options?: CallOptions): Promise<Receipt[]>;
   send(
     one: OutgoingMessage | readonly OutgoingMessage[],
-    given?: CallOptions,
+    options?: CallOptions,
   ): Promise<Receipt | Receipt[]> {
-    const options = given && knownOptions(given, sendUsage);
+    const refusal = unknownOptionError(options, sendUsage);
+    if (refusal !== undefined) {
+      return Promise.reject(refusal);
+    }
+
     const { sender, messages } = this.#parts;
     const prefixCancel = sender.prefixOrder.openCancel(this.name);
     const send: SendOne = (message, turn, open) =>
@@ -108,7 +119,7 @@ export class QueueClient<Input = unknown, Output = Input> extends GroupClient<Qu
     message: OutgoingMessage<Input>,
     options: Omit<SendAndWaitOptions, 'wait'> = {},
   ): Promise<Result> {
-    const { timeoutMs = this.#parts.receiving.timeoutMs } = options;
+    const { timeoutMs = this.#parts.receiving.timeoutMs } = knownOptions(options, requestUsage);
     return replyOf(
       await this.send<Result>(withTimeToLive(timeoutMs, message), {
         ...options,
@@ -123,7 +134,13 @@ export class QueueClient<Input = unknown, Output = Input> extends GroupClient<Qu
    * unfinished unique job at once, and any other job as far as the history reaches. Resolves to
    * undefined if there is none that you may read.
    */
-  find<Result = unknown>(dedupId: string, options?: CallOptions): Promise<Job<Result> | undefined> {
+  async find<Result = unknown>(
+    dedupId: string,
+    options?: CallOptions,
+  ): Promise<Job<Result> | undefined> {
+    refuseAnyOptions([dedupId], 'find()', 'find(dedupId)');
+    refuseUnknownOptions(options, 'find(dedupId, …)');
+
     return this.#parts.groups.findJob(this.name, dedupId, options);
   }
 
@@ -144,7 +161,12 @@ export class QueueClient<Input = unknown, Output = Input> extends GroupClient<Qu
    * @throws ChasquiError `invalid_request` for an empty prefix, or an error of
    * `cancel`.
    */
-  cancelPrefix(prefix: string, options: CancelPrefixOptions = {}): Promise<CancelPrefixResult> {
+  async cancelPrefix(
+    prefix: string,
+    options: CancelPrefixOptions = {},
+  ): Promise<CancelPrefixResult> {
+    refuseUnknownOptions(options, 'cancelPrefix(prefix, …)', { below: true });
+
     const { sender, groups } = this.#parts;
     const result = sender.prefixOrder.run(this.name, options, (call) =>
       groups.cancelPrefix(this.name, prefix, call),
@@ -158,7 +180,10 @@ export class QueueClient<Input = unknown, Output = Input> extends GroupClient<Qu
    * Returns this handle with a payload type per job name:
    * `named<{ resize: Picture; mail: Mail }>()`.
    */
-  named<Jobs>(): NamedQueue<Jobs> {
+  named<Jobs>(): NamedQueue<Jobs>;
+  named<Jobs>(...given: unknown[]): NamedQueue<Jobs> {
+    refuseAnyOptions(given, 'named()', 'work({ resize, mail }) with one handler per name');
+
     return this as unknown as NamedQueue<Jobs>;
   }
 

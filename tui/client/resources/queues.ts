@@ -13,7 +13,11 @@ import { encodeJson } from '../send/encode-json.ts';
 import type { Sender } from '../send/sender.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions } from '../transport/transport.ts';
-import { refuseUnknownOptions } from '../unknown-option-checks.ts';
+import {
+  refuseMisplacedOptions,
+  refuseOptionsInRequest,
+  refuseUnknownOptions,
+} from '../unknown-option-checks.ts';
 import { recordCancel, recordCancelPrefix } from '../worker/self-settled-jobs.ts';
 import {
   type CreateOptions,
@@ -60,6 +64,8 @@ export class Queues extends Groups<Queue> {
     dedupId: string,
     options: CallOptions = {},
   ): Promise<Job<Result> | undefined> {
+    refuseUnknownOptions(options, 'queues.findJob(queue, dedupId, …)');
+
     const path = `${queuePaths.job(queue)}?${new URLSearchParams({ dedupId, base64: 'true' })}`;
     const { job } = await this.calls.ask<{ job?: JobJson }>({
       ...options,
@@ -94,6 +100,8 @@ export class Queues extends Groups<Queue> {
     prefix: string,
     options: CallOptions = {},
   ): Promise<PrefixCount> {
+    refuseUnknownOptions(options, 'queues.countPrefix(queue, prefix, …)');
+
     mustBePrefix(prefix);
 
     const path = `${queuePaths.countPrefix(queue)}?${new URLSearchParams({ prefix })}`;
@@ -139,6 +147,8 @@ export class Queues extends Groups<Queue> {
     request: CopyRequest,
     options: CallOptions = {},
   ): Promise<CopyResults['results']> {
+    refuseMisplacedOptions(request, options, 'queues.copyMessages(queue, request, …)');
+
     const path = queuePaths.copy(queue);
     const body = encodeJson(request);
     const { results } = await this.calls.ask<CopyResults>({
@@ -155,14 +165,15 @@ export class Queues extends Groups<Queue> {
    * Creates a queue and returns it.
    * @throws ChasquiError `queue_exists` (see `ifNotExists`), `invalid_name`, `limit_reached`.
    */
-  create(queue: CreateQueue, given: CreateOptions = {}): Promise<Queue> {
+  async create(queue: CreateQueue, given: CreateOptions = {}): Promise<Queue> {
     const { ifNotExists = false, ...options } = knownCreateOptions(
       given,
       'queue',
       'queues.create({ name, … })',
     );
+    refuseOptionsInRequest(queue, 'queues.create({ name }, …)');
     if (lacksName(queue)) {
-      return Promise.reject(missingNameError());
+      throw missingNameError();
     }
 
     const body = encodeJson(queue);
@@ -191,7 +202,9 @@ export class Queues extends Groups<Queue> {
   }
 
   /** Returns one page of queues. Pass its `cursor`, if any, for the next page. */
-  list(query: ListQueuesQuery = {}, options: CallOptions = {}): Promise<QueuePage> {
+  async list(query: ListQueuesQuery = {}, options: CallOptions = {}): Promise<QueuePage> {
+    refuseMisplacedOptions(query, options, 'queues.list(query, …)');
+
     return this.calls.ask({
       ...options,
       method: 'GET',

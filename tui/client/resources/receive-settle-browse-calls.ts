@@ -33,6 +33,9 @@ import {
   callOptions,
   knownOptions,
   type MethodUsage,
+  refuseAnyOptions,
+  refuseMisplacedOptions,
+  refuseOptionsInRequest,
   refuseUnknownOptions,
 } from '../unknown-option-checks.ts';
 import { recordAcks } from '../worker/self-settled-jobs.ts';
@@ -104,7 +107,6 @@ const retryUsage: MethodUsage<RetryOptions> = {
     onRetried: true,
     ...callOptions,
   },
-  isHarmful: (_name, { ids, search }) => !ids && search === undefined,
 };
 
 /** REST calls on the messages of queues or subscriptions. */
@@ -148,6 +150,8 @@ export class GroupMessages {
     request: ReceiveRequest = {},
     options: InternalCallOptions = {},
   ): Promise<Delivery[]> {
+    refuseOptionsInRequest(request, receiveUsage.call);
+
     return (
       await GroupMessages.receiveJson(this, group, request, knownOptions(options, receiveUsage))
     ).messages;
@@ -205,6 +209,8 @@ export class GroupMessages {
     request: SettleRequest,
     options: SettleOptions = {},
   ): Promise<{ results: (Settled | SettleRefused)[]; repeated: boolean }> {
+    refuseOptionsInRequest(request, settleUsage.call);
+
     const call = this.settleBatch(group, request, options);
     recordAcks(group, request, call);
     return call;
@@ -255,7 +261,13 @@ export class GroupMessages {
    * Returns one page of messages, by default the ready ones, without consuming them. A search can
    * return an empty page before its end: continue while there is a cursor.
    */
-  browse(group: string, query: BrowseQuery = {}, options: CallOptions = {}): Promise<BrowsePage> {
+  async browse(
+    group: string,
+    query: BrowseQuery = {},
+    options: CallOptions = {},
+  ): Promise<BrowsePage> {
+    refuseMisplacedOptions(query, options, 'browse(group, query, …)');
+
     const path = this.#paths.messages(group);
     const isSlowRead = query.search !== undefined;
     return this.#calls.ask({
@@ -277,6 +289,7 @@ export class GroupMessages {
     text: string,
     options: SearchOptions = {},
   ): AsyncGenerator<BrowsedMessage, void, undefined> {
+    refuseAnyOptions([text], 'search()', 'search(text, { state })');
     const { state, onLooked, ...call } = knownOptions(options, searchUsage);
     const query = {
       ...(text === '' ? {} : { search: text }),
@@ -301,11 +314,13 @@ export class GroupMessages {
    * Returns one page of the acked, expired and dropped messages, newest first. Continue while there
    * is a cursor.
    */
-  finished(
+  async finished(
     group: string,
     query: FinishedQuery = {},
     options: CallOptions = {},
   ): Promise<FinishedPage> {
+    refuseMisplacedOptions(query, options, 'finished(group, query, …)');
+
     return this.#calls.ask({
       ...options,
       method: 'GET',

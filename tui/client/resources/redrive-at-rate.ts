@@ -1,5 +1,5 @@
 import { sleep } from '../transport/timers.ts';
-import { callOptions, knownOptions, type MethodUsage } from '../unknown-option-checks.ts';
+import { knownOptions, type MethodUsage } from '../unknown-option-checks.ts';
 import type { Groups } from './groups.ts';
 import {
   addUnexamined,
@@ -30,8 +30,6 @@ export interface RedriveOptions {
 const usage: MethodUsage<RedriveOptions> = {
   call: 'redriveAtRate(…)',
   takes: { ids: true, search: true, perSecond: true, signal: true },
-  isHarmful: (name, { ids, search }) =>
-    !ids && search === undefined && !Object.hasOwn(callOptions, name),
 };
 
 /** The progress of a redrive. */

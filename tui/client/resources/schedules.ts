@@ -14,7 +14,11 @@ import { encodeMessage, type OutgoingMessage } from '../send/outgoing-message.ts
 import { payloadField } from '../send/send-body.ts';
 import { RestCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions } from '../transport/transport.ts';
-import { refuseUnknownOptions } from '../unknown-option-checks.ts';
+import {
+  refuseMisplacedOptions,
+  refuseOptionsInRequest,
+  refuseUnknownOptions,
+} from '../unknown-option-checks.ts';
 import {
   type CreateOptions,
   createIfNotExists,
@@ -46,6 +50,7 @@ export class Schedules extends RestCalls {
       'schedule',
       'schedules.create(name, { queue, message, … })',
     );
+    refuseOptionsInRequest(schedule, 'schedules.create(name, { queue, message }, …)');
     if (isMissingName(name)) {
       throw missingNameError();
     }
@@ -87,13 +92,20 @@ export class Schedules extends RestCalls {
    * Checks a timing and lists its next three times. @throws ChasquiError `invalid_cron`,
    * `invalid_timezone`
    */
-  times(query: Pick<NewSchedule, 'cron' | 'timezone' | 'everyMs'>, options: CallOptions = {}) {
+  async times(
+    query: Pick<NewSchedule, 'cron' | 'timezone' | 'everyMs'>,
+    options: CallOptions = {},
+  ) {
+    refuseMisplacedOptions(query, options, 'schedules.times(query, …)');
+
     const call = { ...options, path: schedulePaths.times, query, repeatable: true };
     return this.calls.ask<{ nextTimes: string[] }>({ ...call, method: 'GET' });
   }
 
   /** Returns one page of schedules, by name. Pass its `cursor`, if any, for the next page. */
-  list(query: ListSchedulesQuery = {}, options: CallOptions = {}): Promise<SchedulePage> {
+  async list(query: ListSchedulesQuery = {}, options: CallOptions = {}): Promise<SchedulePage> {
+    refuseMisplacedOptions(query, options, 'schedules.list(query, …)');
+
     return this.calls.ask({
       ...options,
       method: 'GET',
@@ -107,7 +119,9 @@ export class Schedules extends RestCalls {
    * Fetches a schedule's definition, next time and last run. @throws ChasquiError
    * `schedule_not_found`, `forbidden`
    */
-  get(name: string, options: CallOptions = {}): Promise<Schedule> {
+  async get(name: string, options: CallOptions = {}): Promise<Schedule> {
+    refuseUnknownOptions(options, 'schedules.get(name, …)');
+
     return this.calls.ask({
       ...options,
       method: 'GET',
@@ -126,6 +140,8 @@ export class Schedules extends RestCalls {
     patch: Partial<NewSchedule>,
     options: CallOptions = {},
   ): Promise<Schedule> {
+    refuseMisplacedOptions(patch, options, 'schedules.update(name, patch, …)');
+
     const body = await encodeSchedule(patch);
     return this.calls.ask({
       ...options,
@@ -155,7 +171,9 @@ export class Schedules extends RestCalls {
    * Sends the schedule's message now, even while it is paused. Its next time is unchanged.
    * @throws ChasquiError `schedule_not_found`, `forbidden`, `queue_not_found`, `queue_full`
    */
-  run(name: string, options: CallOptions = {}): Promise<Receipt> {
+  async run(name: string, options: CallOptions = {}): Promise<Receipt> {
+    refuseUnknownOptions(options, 'schedules.run(name, …)');
+
     return this.calls.ask({
       ...options,
       method: 'POST',

@@ -7,13 +7,16 @@ import type {
   SubscriptionPage,
   SubscriptionStart,
 } from '../../../proto/http/subscriptions.ts';
-import { deletingOptionsIn } from '../../../proto/options.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { storedFilter } from '../definitions/definition-schema.ts';
 import { encodeJson } from '../send/encode-json.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions } from '../transport/transport.ts';
-import { refuseUnknownOptions } from '../unknown-option-checks.ts';
+import {
+  refuseMisplacedOptions,
+  refuseOptionsInRequest,
+  refuseUnknownOptions,
+} from '../unknown-option-checks.ts';
 import {
   type CreateOptions,
   createIfNotExists,
@@ -41,10 +44,7 @@ export class Subscriptions extends Groups<Subscription> {
     request: PutSubscription,
     given: CreateOptions = {},
   ): Promise<Subscription> {
-    if (deletingOptionsIn('subscription', request) && !given?.ifNotExists) {
-      refuseUnknownOptions(given, 'put(request, …)', { ifNotExists: true });
-    }
-
+    refuseOptionsInRequest(request, 'subscriptions.put(name, { filter }, …)');
     const { ifNotExists, ...options } = knownCreateOptions(
       given,
       'subscription',
@@ -91,7 +91,12 @@ export class Subscriptions extends Groups<Subscription> {
   }
 
   /** Returns one page of subscriptions, by name. Pass its `cursor`, if any, for the next page. */
-  list(query: ListSubscriptionsQuery = {}, options: CallOptions = {}): Promise<SubscriptionPage> {
+  async list(
+    query: ListSubscriptionsQuery = {},
+    options: CallOptions = {},
+  ): Promise<SubscriptionPage> {
+    refuseMisplacedOptions(query, options, 'subscriptions.list(query, …)');
+
     return this.calls.ask({
       ...options,
       method: 'GET',

@@ -25,9 +25,12 @@ import {
   callOptions,
   knownOptions,
   type MethodUsage,
+  refuseAnyOptions,
+  refuseMisplacedOptions,
   refuseUnknownOptions,
-  warnOnce,
+  unknownOptionError,
 } from '../unknown-option-checks.ts';
+import { warnOnce } from '../warn-once.ts';
 import { removeTopicOptions, type Topics } from './topics.ts';
 
 /** Dependencies shared by all topic handles of one client. */
@@ -91,9 +94,13 @@ export class TopicClient<Payload = unknown> {
   publish(
     path: string,
     one: OutgoingMessage | readonly OutgoingMessage[],
-    given?: CallOptions,
+    options?: CallOptions,
   ): Promise<Receipt | Receipt[]> {
-    const options = given && knownOptions(given, publishUsage);
+    const refusal = unknownOptionError(options, publishUsage);
+    if (refusal !== undefined) {
+      return Promise.reject(refusal);
+    }
+
     const target = { topic: this.name, path };
     const sender = this.#sender;
     const send: SendOne = (message, _, open) => sender.publish(target, message, options, open);
@@ -133,6 +140,9 @@ export class TopicClient<Payload = unknown> {
     path = '#',
     options?: CallOptions,
   ): AsyncGenerator<TopicMessage<Payload>, void, undefined> {
+    refuseAnyOptions([path], 'latest()', "latest('#', { signal, timeoutMs, requestId })");
+    refuseUnknownOptions(options, 'latest(path, …)');
+
     const count = yield* this.#retained(path, options);
     if (count === 0) {
       await this.#reportWholeAddress(path, options);
@@ -183,12 +193,16 @@ export class TopicClient<Payload = unknown> {
    * Fetches the options, message counts and rates.
    * @throws ChasquiError `topic_not_found`.
    */
-  info(options?: CallOptions): Promise<Topic> {
+  async info(options?: CallOptions): Promise<Topic> {
+    refuseUnknownOptions(options, 'info(…)');
+
     return this.#topics.info(this.name, options);
   }
 
   /** Changes only the given options. */
-  update(patch: TopicOptionsPatch, options?: CallOptions): Promise<Topic> {
+  async update(patch: TopicOptionsPatch, options?: CallOptions): Promise<Topic> {
+    refuseMisplacedOptions(patch, options, 'update(patch, …)');
+
     return this.#topics.update(this.name, patch, options);
   }
 

@@ -23,7 +23,11 @@ import { missingNameError } from '../chasqui-error.ts';
 import { encodeJson } from '../send/encode-json.ts';
 import { RestCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions } from '../transport/transport.ts';
-import { refuseUnknownOptions } from '../unknown-option-checks.ts';
+import {
+  refuseMisplacedOptions,
+  refuseOptionsInRequest,
+  refuseUnknownOptions,
+} from '../unknown-option-checks.ts';
 import {
   type CreateOptions,
   createIfNotExists,
@@ -41,14 +45,15 @@ export class Topics extends RestCalls {
    * Creates a topic and returns it.
    * @throws ChasquiError `topic_exists` (see `ifNotExists`), `invalid_name`, `limit_reached`.
    */
-  create(topic: CreateTopic, given: CreateOptions = {}): Promise<Topic> {
+  async create(topic: CreateTopic, given: CreateOptions = {}): Promise<Topic> {
     const { ifNotExists = false, ...options } = knownCreateOptions(
       given,
       'topic',
       'topics.create({ name, … })',
     );
+    refuseOptionsInRequest(topic, 'topics.create({ name }, …)');
     if (lacksName(topic)) {
-      return Promise.reject(missingNameError());
+      throw missingNameError();
     }
 
     const body = encodeJson(topic);
@@ -70,7 +75,9 @@ export class Topics extends RestCalls {
   }
 
   /** Returns one page of topics, by name. Pass its `cursor`, if any, for the next page. */
-  list(query: ListNamesQuery = {}, options: CallOptions = {}): Promise<TopicPage> {
+  async list(query: ListNamesQuery = {}, options: CallOptions = {}): Promise<TopicPage> {
+    refuseMisplacedOptions(query, options, 'topics.list(query, …)');
+
     return this.calls.ask({
       ...options,
       method: 'GET',
@@ -81,7 +88,13 @@ export class Topics extends RestCalls {
   }
 
   /** Fetches the number of messages published over time. */
-  history(name: string, query: HistoryQuery = {}, options: CallOptions = {}): Promise<History> {
+  async history(
+    name: string,
+    query: HistoryQuery = {},
+    options: CallOptions = {},
+  ): Promise<History> {
+    refuseMisplacedOptions(query, options, 'topics.history(name, query, …)');
+
     return this.calls.ask({
       ...options,
       method: 'GET',
@@ -92,7 +105,9 @@ export class Topics extends RestCalls {
   }
 
   /** Fetches a topic's options and current state. @throws ChasquiError `topic_not_found`. */
-  info(name: string, options: CallOptions = {}): Promise<Topic> {
+  async info(name: string, options: CallOptions = {}): Promise<Topic> {
+    refuseUnknownOptions(options, 'topics.info(name, …)');
+
     return this.calls.ask({
       ...options,
       method: 'GET',
@@ -112,9 +127,7 @@ export class Topics extends RestCalls {
 
   /** Changes only the given options. @throws ChasquiError `topic_not_found`, `forbidden`. */
   async update(name: string, patch: TopicOptionsPatch, options: CallOptions = {}): Promise<Topic> {
-    if (deletingOptionsIn('topic', patch)) {
-      refuseUnknownOptions(options, 'update(patch, …)');
-    }
+    refuseMisplacedOptions(patch, options, 'topics.update(name, patch, …)');
 
     const body = encodeJson(patch);
     return this.calls.ask({
@@ -130,11 +143,13 @@ export class Topics extends RestCalls {
    * Counts the messages that `update` would delete with these options. Changes nothing.
    * @throws ChasquiError `forbidden`.
    */
-  previewUpdate(
+  async previewUpdate(
     name: string,
     patch: TopicOptionsPatch,
     options: CallOptions = {},
   ): Promise<UpdatePreview> {
+    refuseMisplacedOptions(patch, options, 'topics.previewUpdate(name, patch, …)');
+
     const query = deletingOptionsIn('topic', patch);
     return previewUpdate(this.calls, topicPaths.updatePreview(name), query, options);
   }
@@ -158,7 +173,9 @@ export class Topics extends RestCalls {
    * `asOf`, so that it deletes no newer subscription.
    * @throws ChasquiError `topic_not_found`, `forbidden`.
    */
-  previewRemove(name: string, options: CallOptions = {}): Promise<TopicDeletion> {
+  async previewRemove(name: string, options: CallOptions = {}): Promise<TopicDeletion> {
+    refuseUnknownOptions(options, 'topics.previewRemove(name, …)');
+
     return this.calls.ask({
       ...options,
       method: 'GET',
@@ -188,11 +205,13 @@ export class Topics extends RestCalls {
    * even after an empty page.
    * @throws ChasquiError `topic_not_found`, `invalid_filter`, `invalid_cursor`.
    */
-  read(
+  async read(
     name: string,
     query: ReadTopicQuery = {},
     options: CallOptions = {},
   ): Promise<TopicMessages> {
+    refuseMisplacedOptions(query, options, 'topics.read(name, query, …)');
+
     return this.calls.ask({
       ...options,
       method: 'GET',
@@ -208,7 +227,9 @@ export class Topics extends RestCalls {
    * Continue while there is a cursor, even after an empty page.
    * @throws ChasquiError `topic_not_found`, `invalid_filter`, `invalid_cursor`.
    */
-  latest(query: RetainedQuery, options: CallOptions = {}): Promise<TopicMessages> {
+  async latest(query: RetainedQuery, options: CallOptions = {}): Promise<TopicMessages> {
+    refuseMisplacedOptions(query, options, 'topics.latest(query, …)');
+
     return this.calls.ask({
       ...options,
       method: 'GET',
@@ -222,7 +243,9 @@ export class Topics extends RestCalls {
    * Lists one page of the address tree: each address that you may read, with its latest message,
    * retained or not.
    */
-  addresses(query: AddressesQuery = {}, options: CallOptions = {}): Promise<AddressPage> {
+  async addresses(query: AddressesQuery = {}, options: CallOptions = {}): Promise<AddressPage> {
+    refuseMisplacedOptions(query, options, 'topics.addresses(query, …)');
+
     return this.calls.ask({
       ...options,
       method: 'GET',
@@ -236,7 +259,9 @@ export class Topics extends RestCalls {
    * Says who would get a message to an address, and who would not and why. Publishes nothing.
    * @throws ChasquiError `invalid_address`, `forbidden` if you may not see the topic.
    */
-  explain(query: ExplainQuery, options: CallOptions = {}): Promise<RouteExplanation> {
+  async explain(query: ExplainQuery, options: CallOptions = {}): Promise<RouteExplanation> {
+    refuseMisplacedOptions(query, options, 'topics.explain(query, …)');
+
     return this.calls.ask({
       ...options,
       method: 'GET',

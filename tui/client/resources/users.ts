@@ -19,7 +19,7 @@ import { encodeJson } from '../send/encode-json.ts';
 import { RestCalls } from '../transport/authorized-calls.ts';
 import { tokensOf } from '../transport/token-source.ts';
 import type { CallOptions } from '../transport/transport.ts';
-import { refuseUnknownOptions } from '../unknown-option-checks.ts';
+import { refuseMisplacedOptions, refuseUnknownOptions } from '../unknown-option-checks.ts';
 
 /** Manages user accounts. */
 export class Users extends RestCalls {
@@ -27,7 +27,9 @@ export class Users extends RestCalls {
    * Creates a user account. @throws ChasquiError `user_exists`, `registration_closed`,
    * `weak_password`.
    */
-  register(credentials: Credentials, options: CallOptions = {}): Promise<User> {
+  async register(credentials: Credentials, options: CallOptions = {}): Promise<User> {
+    refuseMisplacedOptions(credentials, options, 'users.register(credentials, …)');
+
     const body = encodeJson(credentials);
     return this.calls.ask({
       ...options,
@@ -41,7 +43,9 @@ export class Users extends RestCalls {
   /**
    * Creates a user with a Mosquitto password hash. For admins. @throws ChasquiError `user_exists`.
    */
-  importUser(user: ImportedUser, options: CallOptions = {}): Promise<User> {
+  async importUser(user: ImportedUser, options: CallOptions = {}): Promise<User> {
+    refuseMisplacedOptions(user, options, 'users.importUser(user, …)');
+
     const body = encodeJson(user);
     return this.calls.ask({
       ...options,
@@ -53,7 +57,9 @@ export class Users extends RestCalls {
   }
 
   /** Returns the user whose token this client uses. */
-  me(options: CallOptions = {}): Promise<User> {
+  async me(options: CallOptions = {}): Promise<User> {
+    refuseUnknownOptions(options, 'users.me(…)');
+
     return this.calls.ask({ ...options, method: 'GET', path: userPaths.me, repeatable: true });
   }
 
@@ -61,7 +67,9 @@ export class Users extends RestCalls {
    * Returns a user with quotas and their use; by default yourself. Only admins may ask about
    * others.
    */
-  info(username = 'me', options: CallOptions = {}): Promise<User> {
+  async info(username = 'me', options: CallOptions = {}): Promise<User> {
+    refuseUnknownOptions(options, 'users.info(username, …)');
+
     return this.calls.ask({
       ...options,
       method: 'GET',
@@ -71,7 +79,9 @@ export class Users extends RestCalls {
   }
 
   /** Lists your permitted actions on a queue, subscription or topic, or else on the cluster. */
-  rights(query: PermissionsQuery = {}, options: CallOptions = {}): Promise<Rights> {
+  async rights(query: PermissionsQuery = {}, options: CallOptions = {}): Promise<Rights> {
+    refuseMisplacedOptions(query, options, 'users.rights(query, …)');
+
     return this.calls.ask({
       ...options,
       method: 'GET',
@@ -87,6 +97,8 @@ export class Users extends RestCalls {
    * @throws ChasquiError `invalid_credentials`, `weak_password`.
    */
   async changePassword(change: PasswordChange, options: CallOptions = {}): Promise<void> {
+    refuseMisplacedOptions(change, options, 'users.changePassword(change, …)');
+
     const body = encodeJson(change);
     await this.calls.call({
       ...options,
@@ -98,7 +110,9 @@ export class Users extends RestCalls {
   }
 
   /** Returns one page of users. For admins. */
-  list(query: ListUsersQuery = {}, options: CallOptions = {}): Promise<UserPage> {
+  async list(query: ListUsersQuery = {}, options: CallOptions = {}): Promise<UserPage> {
+    refuseMisplacedOptions(query, options, 'users.list(query, …)');
+
     return this.calls.ask({
       ...options,
       method: 'GET',
@@ -131,7 +145,13 @@ export class Users extends RestCalls {
    * removes the quota.
    * @throws ChasquiError `user_not_found`, `weak_password`, `forbidden`
    */
-  update(username: string, patch: UserPatch, options: CallOptions = {}): Promise<AlteredUser> {
+  async update(
+    username: string,
+    patch: UserPatch,
+    options: CallOptions = {},
+  ): Promise<AlteredUser> {
+    refuseMisplacedOptions(patch, options, 'users.update(username, patch, …)');
+
     const body = encodeJson(patch);
     return this.calls.ask({
       ...options,
@@ -183,6 +203,8 @@ export class Sessions extends RestCalls {
    * @throws ChasquiError `invalid_credentials`, `too_many_requests`.
    */
   async logIn(credentials: Credentials, options: CallOptions = {}): Promise<Tokens> {
+    refuseMisplacedOptions(credentials, options, 'sessions.logIn(credentials, …)');
+
     const body = encodeJson(credentials);
     const call = {
       ...options,

@@ -59,9 +59,9 @@ for (const [keepAckedIds, expected] of [
       const jobs = client.queue('jobs');
       const { id } = await jobs.send(job);
 
-      const { ended } = client.messages;
-      client.messages.ended = async () => {
-        client.messages.ended = ended;
+      const { endOfSent } = client.messages;
+      client.messages.endOfSent = async () => {
+        client.messages.endOfSent = endOfSent;
         await jobs.removeMessage(id);
         void jobs.work(() => 'new', { results: true });
         throw new ChasquiError('result_gone');
@@ -87,11 +87,11 @@ test('the jobs of a list whose results have gone wait for space in the send buff
     const info = await jobs.info();
     jobs.info = async () => info;
     const gone = Promise.withResolvers<never>();
-    const ended = parent.messages.ended.bind(parent.messages);
+    const endOfSent = parent.messages.endOfSent.bind(parent.messages);
     let waits = 0;
-    parent.messages.ended = (id, options) => {
+    parent.messages.endOfSent = (id, options) => {
       waits += 1;
-      return oldIds.includes(id) ? gone.promise : ended(id, options);
+      return oldIds.includes(id) ? gone.promise : endOfSent(id, options);
     };
 
     const sent = jobs.send(children, { wait: true });

@@ -191,7 +191,8 @@ const encoders: Readonly<Record<string, Encoder>> = {
   deliverAt: encodeInstant,
 };
 
-export const isMessageField = (name: string): boolean => Object.hasOwn(encoders, name);
+export const isMessageField = (name: string): boolean =>
+  name === 'name' || Object.hasOwn(encoders, name);
 
 function encoderOf(spec: OptionSpec): Encoder {
   if (spec.type === 'headers') {

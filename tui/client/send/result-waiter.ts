@@ -11,8 +11,6 @@ import { ChasquiError, closedError, errorOfItem } from '../chasqui-error.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
 import { RetryBudget, type RetryBudgetOptions } from '../transport/retry-budget.ts';
 import { atEndOfTick, callAfter, onAbort } from '../transport/timers.ts';
-import type { CallOptions } from '../transport/transport.ts';
-import { knownOptions, type MethodUsage } from '../unknown-option-checks.ts';
 
 export interface WaitOptions {
   /** Cancels the wait. It then rejects with the signal's reason. The message is not affected. */
@@ -32,11 +30,6 @@ export interface DigestWaitOptions extends WaitOptions {
   /** Whether the send was a duplicate, so that the message may be another sender's. */
   readonly isDuplicate?: boolean | undefined;
 }
-
-const waitUsage: MethodUsage<WaitOptions> = {
-  call: 'ended(id, …)',
-  takes: { signal: true, timeoutMs: true, onProgress: true },
-};
 
 /**
  * A poll without callers stops after this time. Stopping at once would close a connection that the
@@ -76,18 +69,13 @@ export class ResultWaiter {
 
   /** Resolves when the message has ended. Its result is always in `resultBase64`. */
   wait(id: string, options: DigestWaitOptions = {}): Promise<MessageEnd> {
-    // A shared poll cannot carry the `requestId` that other calls take.
     const {
       digest,
       isDuplicate,
-      requestId: _,
-      ...own
-    } = options as DigestWaitOptions & CallOptions;
-    const {
       signal,
       timeoutMs = Number.POSITIVE_INFINITY,
       onProgress,
-    } = knownOptions(own, waitUsage);
+    } = options;
     return new Promise((resolve, reject) => {
       signal?.throwIfAborted();
       if (this.#options.signal.aborted) {

@@ -1,7 +1,11 @@
 import type { Receipt } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
 import { ChasquiError } from '../chasqui-error.ts';
-import { type EndedMessage, messageEndText } from '../resources/job-result-encoding.ts';
+import {
+  decodeEndedMessage,
+  type EndedMessage,
+  messageEndText,
+} from '../resources/job-result-encoding.ts';
 import type { Messages } from '../resources/low-level-message-calls.ts';
 import { callSafely } from '../safe-callbacks.ts';
 import { onAbort } from '../transport/timers.ts';
@@ -59,7 +63,7 @@ export async function sendAndWait(
       onProgress,
       timeoutMs: until - performance.now(),
     };
-    return { ...receipt, ...(await messages.ended(receipt.id, wait)) };
+    return { ...receipt, ...decodeEndedMessage(await messages.endOfSent(receipt.id, wait)) };
   };
   const sendAndStartWaiting: SendOne = async (message, turn, open) => {
     const sentAt = performance.now();

@@ -1,3 +1,5 @@
+import { ChasquiError } from '../chasqui-error.ts';
+
 export interface Backoff {
   /** The first retry delay, in ms. */
   readonly baseMs: number;
@@ -29,3 +31,17 @@ export const duringFailover = ({ baseMs, maxMs }: Backoff): Backoff => ({
   baseMs,
   maxMs: Math.min(maxMs, Math.max(baseMs, failoverMsMax)),
 });
+
+/** Returns the option `backoff`, if it is given. @throws ChasquiError `invalid_request` */
+export function checkedBackoff(given: Backoff | null | undefined): Backoff | undefined {
+  if (given === undefined || given === null) {
+    return undefined;
+  }
+  const { baseMs, maxMs, ...others } = given;
+  if (baseMs >= 0 && maxMs >= 0 && Object.values(others).every((one) => one === undefined)) {
+    return given;
+  }
+  throw new ChasquiError('invalid_request', {
+    detail: 'The option "backoff" is wrong. Write backoff: { baseMs: 1000, maxMs: 300000 }.',
+  });
+}

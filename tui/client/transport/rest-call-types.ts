@@ -1,5 +1,4 @@
 import type { PartitionRef } from '../nodes/known-leaders.ts';
-import { callOptions } from '../unknown-option-checks.ts';
 
 export interface CallOptions {
   /** Cancels the call. It then rejects with the signal's reason. */
@@ -63,27 +62,6 @@ export interface RestCall extends InternalCallOptions {
   /** Accepts a response as a result although its status is not 2xx. */
   readonly isResponse?: ((body: unknown) => boolean) | undefined;
 }
-
-export const callFields: Record<keyof RestCall | 'onSocket', true> = {
-  ...callOptions,
-  method: true,
-  path: true,
-  query: true,
-  body: true,
-  headers: true,
-  repeatable: true,
-  waitMs: true,
-  isSlowRead: true,
-  leases: true,
-  place: true,
-  onSent: true,
-  onRetry: true,
-  isOfWorker: true,
-  hasFallback: true,
-  resultField: true,
-  isResponse: true,
-  onSocket: true,
-};
 
 export interface CallResponse {
   readonly status: number;

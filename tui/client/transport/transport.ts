@@ -38,7 +38,6 @@ import { KnownLeaders } from '../nodes/known-leaders.ts';
 import { type KnownNodes, type LearnedNodes, NodeList } from '../nodes/node-list.ts';
 import type { RemoteNode } from '../nodes/remote-node.ts';
 import { printCallbackError, printRejection } from '../safe-callbacks.ts';
-import { warnOnce } from '../unknown-option-checks.ts';
 import {
   AttemptRunner,
   type CarriedCall,
@@ -51,7 +50,7 @@ import { type Backoff, backoffMs, duringFailover } from './backoff.ts';
 import { ExchangeError } from './http-exchange.ts';
 import type { MessageCall, MessageResponse } from './message-call-types.ts';
 import { isSuccess, parseBody } from './read-response.ts';
-import { type CallResponse, callFields, type RestCall } from './rest-call-types.ts';
+import type { CallResponse, RestCall } from './rest-call-types.ts';
 import { type AttemptFailure, isExpiryInDoubt } from './retry-rules.ts';
 import { sleep } from './timers.ts';
 
@@ -185,8 +184,6 @@ export class Transport {
     first?: FirstTry,
     canRenew = false,
   ): Promise<CallResponse> {
-    warnOfUnknownOptions(call);
-
     const retry: RetryState = {
       deadline: (first?.begun ?? performance.now()) + this.#timeoutMs(call),
       tried: new Set(),
@@ -396,20 +393,4 @@ function lostResponseError(last: ChasquiError, cause: unknown): ChasquiError {
 function earliestResponseAt({ code }: ChasquiError, lastBegun: number): number {
   const now = performance.now();
   return code === 'too_many_requests' ? now + (now - lastBegun) : now;
-}
-
-/** Warns about a program's options that have reached a REST call, because no method knows them. */
-function warnOfUnknownOptions(call: RestCall): void {
-  for (const name in call) {
-    if (Object.hasOwn(callFields, name) || call[name as 'path'] === undefined) {
-      continue;
-    }
-
-    const what = /^\d+$/.test(name)
-      ? 'a text or a list in place of its options'
-      : `the option ${JSON.stringify(name)}`;
-    const advice =
-      'Write { signal, timeoutMs, requestId } as the last argument, and everything else before it.';
-    warnOnce(`${call.method} ${call.path} ignores ${what}. ${advice}`);
-  }
 }

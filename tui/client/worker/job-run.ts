@@ -157,12 +157,14 @@ export class JobContext {
     enumerable: true,
   };
   declare readonly signal: AbortSignal;
-  readonly fail: (message: ReceivedMessage, error: unknown) => void;
+  declare readonly fail: (message: ReceivedMessage, error: unknown) => void;
   readonly #job: JobRun;
 
-  constructor(job: JobRun, fail: JobContext['fail']) {
+  constructor(job: JobRun, fail: JobContext['fail'] | undefined) {
     this.#job = job;
-    this.fail = fail;
+    if (fail !== undefined) {
+      this.fail = fail;
+    }
     Object.defineProperty(this, 'signal', JobContext.#signal);
   }
 }

@@ -160,21 +160,4 @@ test('without onError a failure is printed, with control characters replaced', a
   assert.equal(lines, ['chasqui: jobs 1-1, attempt 1: a\ufffd[2J\n  b']);
 });
 
-test('an unknown option and a backoff of another form get a warning, and the work goes on', async () => {
-  const lines = await printed('warn', () =>
-    withWorker(async ({ queue, jobs, options }) => {
-      queue.push(1);
-      const foreign = {
-        limiter: { max: 1 },
-        backoff: { type: 'exponential', delay: 1_000 },
-      } as object;
-      void jobs.work(() => Promise.reject('no'), { ...options, ...foreign });
-      await waitUntil('it has failed', () => queue.leases('nack').length === 1);
-    }),
-  );
-  assert.is(lines.length, 2);
-  assert.match(lines[0]!, 'ignores the unknown option "limiter"');
-  assert.match(lines[1]!, 'Write { baseMs');
-});
-
 test.run();

@@ -1,8 +1,10 @@
 import { limits } from '../../../proto/limits.ts';
+import { groupOptions } from '../../../proto/options.ts';
 import { failureText } from '../receive/failure-text.ts';
 import type { ReceiveOptions } from '../receive/fetcher.ts';
 import { type ReceivedMessage, requireIntegerInRange } from '../receive/received-message.ts';
-import type { Backoff } from '../transport/backoff.ts';
+import { type Backoff, checkedBackoff } from '../transport/backoff.ts';
+import { knownOptions, type MethodUsage } from '../unknown-option-checks.ts';
 
 export interface WorkOptions extends ReceiveOptions {
   /** How many handler calls run at once; default 1. */
@@ -65,36 +67,47 @@ export interface CheckedWorkOptions extends WorkOptions {
   readonly onError: (error: unknown, message: ReceivedMessage) => void;
 }
 
-const names =
-  'signal concurrency timeoutMs stopGraceMs onError onDone onDead backoff prefetch leaseMs waitMs consumer retryForMs';
+const sharedOptions = {
+  signal: true,
+  concurrency: true,
+  timeoutMs: true,
+  stopGraceMs: true,
+  onError: true,
+  onDone: true,
+  onDead: true,
+  backoff: true,
+  prefetch: true,
+  leaseMs: true,
+  waitMs: true,
+  consumer: true,
+  retryForMs: true,
+} as const;
 
-/**
- * Checks the options of a worker, and warns about ignored ones. `own` is the option that only this
- * method has.
- * @throws ChasquiError `invalid_request`
- */
-export function checkWorkOptions(
-  options: WorkOptions,
-  method: string,
-  own: 'results' | 'size',
+const updateFor = (name: string) =>
+  Object.hasOwn(groupOptions, name) ? `update({ ${name} })` : undefined;
+
+export const workUsage: MethodUsage<WorkOptions> = {
+  call: 'work(handler, …)',
+  takes: { ...sharedOptions, results: true },
+  instead: (name) => (name === 'size' ? 'workBatch(handler, { size })' : updateFor(name)),
+};
+export const workBatchUsage: MethodUsage<WorkBatchOptions> = {
+  call: 'workBatch(handler, …)',
+  takes: { ...sharedOptions, size: true },
+  instead: (name) => (name === 'results' ? 'message.ack({ result })' : updateFor(name)),
+};
+
+/** Checks the options of a worker. @throws ChasquiError `invalid_request` */
+export function checkWorkOptions<Options extends WorkOptions>(
+  given: Options,
+  usage: MethodUsage<Options>,
 ): CheckedWorkOptions {
-  const known = [...names.split(' '), own];
-  for (const name of Object.keys(options).filter((one) => !known.includes(one))) {
-    console.warn(
-      `chasqui: ${method}() ignores the unknown option ${JSON.stringify(name)}. It takes ${known.join(', ')}.`,
-    );
-  }
+  const options: WorkOptions = knownOptions(given, usage);
   requireIntegerInRange('concurrency', options.concurrency ?? 1, 1, limits.leasedMax);
   requireIntegerInRange('prefetch', options.prefetch ?? 0, 0, limits.leasedMax - 1);
   requireIntegerInRange('timeoutMs', options.timeoutMs ?? 1, 1, limits.delayMsMax);
   requireIntegerInRange('stopGraceMs', options.stopGraceMs ?? 0, 0, limits.delayMsMax);
-  const backoff = options.backoff ?? undefined;
-  const isUsable = backoff === undefined || (backoff.baseMs >= 0 && backoff.maxMs >= 0);
-  if (!isUsable) {
-    console.warn(
-      `chasqui: ${method}() ignores this backoff. Write { baseMs: 1000, maxMs: 300000 }.`,
-    );
-  }
+
   const report = async (error: unknown, message: ReceivedMessage) =>
     (options.onError ?? print)(error, message);
   const done = async (message: ReceivedMessage, result: unknown) =>
@@ -105,7 +118,7 @@ export function checkWorkOptions(
     // JavaScript programs write null for "none" too.
     timeoutMs: options.timeoutMs ?? undefined,
     stopGraceMs: options.stopGraceMs ?? undefined,
-    backoff: isUsable ? backoff : undefined,
+    backoff: checkedBackoff(options.backoff),
     onError: (error, message) =>
       void report(error, message).catch((own) => print(own, message, 'onError threw ')),
     onDone:

@@ -1,3 +1,5 @@
+import { refuseAnyOptions } from '../unknown-option-checks.ts';
+
 /**
  * What a worker is doing. `polling`: it takes messages whenever it can run another job. `paused`:
  * `pause()` was called, or `concurrency` + 10 abandoned handlers still run.
@@ -49,6 +51,11 @@ export function startWorker(create: () => WorkerControls & { run(): Promise<void
     worker = created;
     await created.run();
   };
+  const stop = async (...given: unknown[]) => {
+    refuseAnyOptions(given, 'stop()', 'work(handler, { stopGraceMs }), and then stop()');
+    await worker.stop();
+  };
+
   return Object.defineProperties(run(), {
     state: { get: () => worker.state },
     running: { get: () => worker.running },
@@ -56,8 +63,15 @@ export function startWorker(create: () => WorkerControls & { run(): Promise<void
       get: () => worker.concurrency,
       set: (value: number) => (worker.concurrency = value),
     },
-    pause: { value: () => worker.pause(), writable: true },
-    stop: { value: () => worker.stop(), writable: true },
-    resume: { value: () => worker.resume(), writable: true },
+    pause: { value: withoutOptions('pause()', () => worker.pause()), writable: true },
+    stop: { value: stop, writable: true },
+    resume: { value: withoutOptions('resume()', () => worker.resume()), writable: true },
   }) as WorkerHandle;
+}
+
+function withoutOptions(call: string, action: () => void) {
+  return (...given: unknown[]) => {
+    refuseAnyOptions(given, call);
+    action();
+  };
 }

@@ -72,8 +72,11 @@ export interface WorkerOptions extends CheckedWorkOptions {
   /** Prepares the worker's calls. Resolves with undefined if `signal` aborts first. */
   readonly open: (signal: AbortSignal) => Promise<WorkerParts | undefined>;
   readonly isUnreachable: () => boolean;
-  /** The most messages for one call of the handler, and how long the first waits for the others. */
-  readonly batch: { readonly size: number; readonly waitMs: number };
+  /**
+   * The most messages for one call of the handler, how long the first waits for the others, and
+   * whether the handler gets `fail`. Without that, its context is valid as the options of a call.
+   */
+  readonly batch: { readonly size: number; readonly waitMs: number; readonly hasFail: boolean };
   /**
    * Whether the worker also prefetches by the speed of its handlers, as `PrefetchSizer` explains.
    */
@@ -448,12 +451,13 @@ export class Worker implements WorkerControls {
     }
 
     const failed: JobOutcome[] = [];
-    const context = new JobContext(job, (message, error) => {
+    const fail = (message: ReceivedMessage, error: unknown) => {
       if (!messages.includes(message)) {
         throw invalidFieldError('/message', 'is not in this batch: write fail(message, error)');
       }
       failed[messages.indexOf(message)] = { error };
-    });
+    };
+    const context = new JobContext(job, this.#options.batch.hasFail ? fail : undefined);
 
     const trace = traceJob(messages);
     const call = () => this.#handler([...messages], context);

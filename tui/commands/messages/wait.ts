@@ -52,7 +52,7 @@ async function endOf(
     const show = (progress: unknown) => context.note(`${id}: progress ${progressText(progress)}`);
     const onProgress = context.shell.terminal.stderr ? show : undefined;
     const options = { ...context.call, timeoutMs, onProgress, isDuplicate: duplicate };
-    const end = await messages.endedRaw(id, options);
+    const end = await messages.endOfSent(id, options);
     if (end.state !== 'acked') {
       return { ...end, error: { code: 'not_acked', detail: `It ${messageEndText(end)}` } };
     }

@@ -1,5 +1,6 @@
 import type { MessageEvent } from '../../proto/http/messages.ts';
 import { escapeForTerminal } from '../../proto/shared/text/json/escape-for-terminal.ts';
+import { stringifyExactJson } from '../../proto/shared/text/json/exact-json.ts';
 
 type EventFacts = Pick<MessageEvent, 'type' | 'by' | 'attempts' | 'reason' | 'error' | 'movedTo'>;
 
@@ -62,4 +63,4 @@ export function deadReasonText(reason: string | undefined): string {
 
 /** Formats a consumer's progress as JSON that is safe on a terminal. */
 export const progressText = (progress: unknown): string =>
-  escapeForTerminal(JSON.stringify(progress));
+  escapeForTerminal(stringifyExactJson(progress));

@@ -2,7 +2,7 @@ import type { Settled, SettleRefused } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
 import { encodeUtf8 } from '../../../proto/shared/bytes.ts';
 import { HighChurnMap } from '../../../proto/shared/high-churn-map.ts';
-import { parseExactText, stringifyExactJson } from '../../../proto/shared/text/json/exact-json.ts';
+import { parseExactText } from '../../../proto/shared/text/json/exact-json.ts';
 import { ChasquiError, errorOfItem } from '../chasqui-error.ts';
 import type { GroupMessages } from '../resources/receive-settle-browse-calls.ts';
 import { encodeJson, invalidFieldError } from '../send/encode-json.ts';
@@ -294,7 +294,7 @@ export class LeaseHeartbeat {
       extension.leaseMs = Math.min(Math.max(leaseMs, ownMs), limits.leaseMsMax);
     }
     if (progress !== undefined && now >= this.#pausedUntil.progress) {
-      extension.progress = JSON.parse(progress);
+      extension.progress = parseExactText(progress);
     }
     lease.progress = undefined;
     return extension;
@@ -394,10 +394,6 @@ function encodeProgress(value: unknown): string {
   const json = encodeJson(value, '/progress');
   if (encodeUtf8(json).length > limits.progressBytesMax) {
     throw invalidFieldError('/progress', `has more than ${limits.progressBytesMax} bytes as JSON`);
-  }
-  // The node keeps a progress as a parsed value.
-  if (stringifyExactJson(parseExactText(json)) !== JSON.stringify(JSON.parse(json))) {
-    throw invalidFieldError('/progress', 'has an integer that would be rounded: report it as text');
   }
   return json;
 }

@@ -51,10 +51,25 @@ test('a wrong progress is dropped by the SDK and refused by the node, and an ext
       { outcome: 'extended', leaseUntil: message!.leaseUntil.toISOString() },
     ]);
     const warnings = await warningsOf(() =>
-      [{ id: 2n ** 60n }, 0 / 0, 'ñ'.repeat(512)].map((value) => message!.progress(value)),
+      [0 / 0, 'ñ'.repeat(512)].map((value) => message!.progress(value)),
     );
     assert.is(warnings.length, 1);
-    assert.match(warnings[0]!, /jobs: a progress was dropped.*would be rounded/);
+    assert.match(warnings[0]!, /jobs: a progress was dropped.*progress is NaN/);
+  }));
+
+test('a long integer in a progress reaches the sender unchanged', () =>
+  withNodeAndClient(async (client) => {
+    await client.queues.create({ name: 'jobs' });
+    const jobs = client.queue('jobs');
+    const progress = { row: 1234567890123456789n };
+    const seen = Promise.withResolvers<unknown>();
+    void jobs.work((job) => {
+      job.progress(progress);
+      return seen.promise;
+    });
+
+    await jobs.send({ payload: 1 }, { wait: true, onProgress: seen.resolve });
+    assert.equal(await seen.promise, progress);
   }));
 
 test('a sender who has lost the permission for a private queue sees the state of the message, but not its progress', () =>

@@ -7,6 +7,7 @@ import type {
 } from '../../../proto/http/wait-for-result-schemas.ts';
 import { limits } from '../../../proto/limits.ts';
 import { randomId } from '../../../proto/shared/bytes.ts';
+import { stringifyExactJson } from '../../../proto/shared/text/json/exact-json.ts';
 import { ChasquiError, closedError, errorOfItem } from '../chasqui-error.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
 import { RetryBudget, type RetryBudgetOptions } from '../transport/retry-budget.ts';
@@ -292,7 +293,7 @@ class SharedPoll {
   }
 
   #showProgress(id: string, value: unknown): void {
-    const json = JSON.stringify(value);
+    const json = stringifyExactJson(value);
     for (const caller of this.#callers.get(id) ?? []) {
       const show = async () => caller.onProgress?.(value, id);
       if (caller.progress !== json) {

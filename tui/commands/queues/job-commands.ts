@@ -22,7 +22,7 @@ function jobText(job: Job): string {
   const facts = [
     dueAt && `Due ${postponed ? 'within' : 'in'} ${ageText(dueAt, -1)}.`,
     attempts && `${countText(attempts, 'attempt')} failed.`,
-    progress !== undefined && `Progress: ${JSON.stringify(progress)}`,
+    progress !== undefined && `Progress: ${stringifyExactJson(progress)}`,
     (error || reason) && `Reason: ${error || reason}`,
     result !== undefined && `Result: ${stringifyExactJson(result)}`,
   ];

@@ -1,3 +1,5 @@
+import { limits } from '../../../proto/limits.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { ReceivedMessage } from '../receive/received-message.ts';
 import type { CheckedWorkOptions } from './work-options.ts';
@@ -7,6 +9,8 @@ import type { CheckedWorkOptions } from './work-options.ts';
  * its attempts stays below it, and a service that hangs for all jobs gets no flood of calls.
  */
 const spareAbandoned = 10;
+/** The most handlers of one job that count. An ordered queue gives a job far more attempts. */
+const countedPerJob = limits.maxAttemptsDefault;
 
 /** The handlers that still run, although their worker no longer waits for them. */
 export class AbandonedHandlers {
@@ -26,7 +30,12 @@ export class AbandonedHandlers {
 
   /** Whether a worker with this concurrency must pause. */
   areTooManyFor(concurrency: number): boolean {
-    return this.count >= concurrency + spareAbandoned;
+    const max = concurrency + spareAbandoned;
+    if (this.count < max) {
+      return false;
+    }
+    const jobs = [...Map.groupBy(this.#messages, ({ id }) => id).values()];
+    return sumOf(jobs, ({ length }) => Math.min(length, countedPerJob)) >= max;
   }
 
   /** Counts the handler of `messages` until `ended` resolves. */

@@ -35,7 +35,7 @@ const forms: Record<string, Form> = {
   prefetch: withOptions({ prefetch: 100 }),
   results: withOptions({ results: true }),
   'a grace time': withOptions({ stopGraceMs: 1_000 }),
-  'key order': { ...plain, groupOptions: { ordered: 'key' } },
+  'key order': { ...plain, groupOptions: { ordered: 'key', maxAttempts: 5 } },
   'maxLeased 1': { ...plain, groupOptions: { maxLeased: 1 } },
   'the entry for browsers': { ...plain, connect: browser.connect },
   'named handlers': {
@@ -107,6 +107,38 @@ for (const [name, form] of Object.entries(forms)) {
       }),
     ));
 }
+
+test('a job that hangs through the many attempts of an ordered queue stops no other key', () =>
+  withClock((pass) =>
+    withNodeAndClient(async (client) => {
+      await client.queues.create({ name: 'jobs', ordered: 'key' });
+      const queue = client.queue('jobs');
+      await queue.send({ payload: 'hangs', key: 'a' });
+      const worker = queue.work(() => new Promise(() => {}), {
+        timeoutMs: 100,
+        backoff: { baseMs: 1, maxMs: 1 },
+        onError() {},
+      });
+
+      const hasHungOften = async () => {
+        await pass(1_000);
+        assert.is.not(worker.state, 'paused');
+        return worker.running > 12;
+      };
+      await waitUntil('twelve attempts hang', hasHungOften, { everyMs: 1, deadlineMs: 120_000 });
+
+      // The client closes once the last call is abandoned too.
+      let isStopped = false;
+      void worker.stop().then(() => {
+        isStopped = true;
+      });
+      const hasStopped = async () => {
+        await pass(1_000);
+        return isStopped;
+      };
+      await waitUntil('the worker has stopped', hasStopped, { everyMs: 1 });
+    }),
+  ));
 
 test('queue why advises a restart of a worker that too many hanging jobs have paused', () =>
   withClock((pass) =>

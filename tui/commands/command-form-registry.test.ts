@@ -141,6 +141,23 @@ test('a full subscription refuses a correction for which it would drop another m
     );
   }));
 
+test('a correction that another subscription would get too needs --yes', () =>
+  withCommands(async ({ run }) => {
+    await using client = await connect();
+    for (const line of ['topic create t', 'sub create s t/#', 'sub create billing t/eu']) {
+      await run(line);
+    }
+    await run('topic publish t/eu 1');
+    const [id] = await rejectAll(client, 'sub', 's');
+    const billed = async () => (await run('sub browse billing')).rows.length;
+
+    const { err } = await run(`sub resend s ${id} 2`);
+    assert.match(err, '1 other subscriber will get this message a second time.');
+    assert.is(await billed(), 1);
+    await run(`sub resend s ${id} 2 --yes`);
+    assert.is(await billed(), 2);
+  }));
+
 test('a dead letter is resent once, and a stopped redrive says how far it came', () =>
   withCommands(async ({ run }) => {
     await using client = await connect();

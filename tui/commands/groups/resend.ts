@@ -8,10 +8,11 @@ import { hasErrorCode } from '../../operations/has-error-code.ts';
 import { omitUndefined } from '../../operations/omit-undefined.ts';
 import { unsettledCount } from '../../operations/unsettled-count.ts';
 import { headerLines } from '../../text/format-option-values.ts';
+import { countText } from '../../text/number-text.ts';
 import { isJson, utf8Of } from '../../text/payload-text.ts';
 import { type CommandContext, defineCommand, type TypedValues } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
-import { requirePermission } from '../confirm.ts';
+import { confirmFlag, requirePermission } from '../confirm.ts';
 import { flagsOf, readFlags, typedValues } from '../flags-from-option-tables.ts';
 import { sendBatch } from '../messages/send-lines.ts';
 import { newPayloadArgument, parseAddress } from '../messages/send-options.ts';
@@ -22,6 +23,7 @@ import { describeError } from '../print/describe-error.ts';
 import { text } from '../print/output-view.ts';
 import type { RefusedItem } from '../print/report-error.ts';
 import { needsPermission } from '../resource-commands.ts';
+import { canAsk } from '../shell/shell.ts';
 import type { GroupKind } from './group-kind.ts';
 import { fetchDeadLetter } from './purge-pause-delete-commands.ts';
 import { warnRetainedPayloads } from './remaining-payload-warning.ts';
@@ -70,6 +72,12 @@ const waiting = flag(
   'Replace a ready or scheduled message; only for queues. The new one keeps its due time and expiry, and goes behind the other messages of its key',
 );
 
+const yes = {
+  ...confirmFlag,
+  describe:
+    'Do not ask if other subscriptions get the message too; needed for that without a terminal',
+};
+
 async function originalOf(
   kind: GroupKind,
   args: { name: string; id: string },
@@ -98,7 +106,7 @@ export const resend = (kind: GroupKind) =>
     details: [
       "Payload, key, headers and content type stay unless you give them. --header '' removes all headers.",
       kind.noun === 'sub'
-        ? 'The message is published again: every matching subscription gets it. Repeating the command within five minutes creates no duplicate.'
+        ? 'The message is published again, so the command asks if other subscriptions or clients would get it too. Repeating the command within five minutes creates no duplicate.'
         : 'Both happen in one step, so repeating the command creates no duplicate. A unique job keeps its dedup id, unless another job has that.',
     ].join('\n'),
     arguments: {
@@ -110,7 +118,7 @@ export const resend = (kind: GroupKind) =>
         fromForm: (typed) => [isJson(typed) ? compactJson(typed) : typed],
       },
     },
-    options: { ...flagsOf(changeable), waiting: { ...waiting, rare: true } },
+    options: { ...flagsOf(changeable), waiting: { ...waiting, rare: true }, yes },
     examples: [`chasqui ${kind.noun} resend ${kind.example} 7-1234 '{"card":"new"}'`],
     client: true,
     needs: needsPermission(kind, 'deleteMessage'),
@@ -126,10 +134,11 @@ export const resend = (kind: GroupKind) =>
       return 'payload' in letter ? { ...values, payload: prettyJson(values.payload!) } : values;
     },
     async question({ args, options, context }) {
-      if (kind.noun === 'sub') {
-        return undefined;
-      }
       const { message, queued } = await originalOf(kind, args, options.waiting, context);
+      if (kind.noun === 'sub') {
+        const warning = await otherReceiversWarning(args.name, message, context);
+        return warning && `${warning} Publish it again?`;
+      }
       const overtaking =
         queued && options.key === undefined ? await overtakingText(queued, context) : undefined;
       return [overtaking, idWarningOf(message)].filter(Boolean).join(' ') || undefined;
@@ -157,7 +166,7 @@ export const resend = (kind: GroupKind) =>
       const resent =
         kind.noun === 'queue'
           ? await correct(args.name, original, correction, context)
-          : await sendAndDelete(args.name, letter, correction, context);
+          : await sendAndDelete(args.name, letter, correction, options.yes, context);
       yield resent;
       if (!('error' in resent) && !context.screen) {
         await warnRetainedPayloads(kind.word, context);
@@ -167,6 +176,41 @@ export const resend = (kind: GroupKind) =>
 
 function idWarningOf({ groups }: MessageStatus): string | undefined {
   return groups[0] && dedupIdWarning(groups[0]);
+}
+
+/** Says how many others get a subscription's correction, and so handle the message twice. */
+async function otherReceiversWarning(
+  subscription: string,
+  { address }: MessageStatus,
+  { client, call }: CommandContext,
+): Promise<string | undefined> {
+  const { receivers, hidden } = await (await client()).topics.explain({ address: address! }, call);
+  const others = receivers.filter(
+    ({ kind, name, gets }) => gets && !(kind === 'subscription' && name === subscription),
+  );
+  const count = others.length + (hidden?.subscriptions ?? 0) + (hidden?.clients ?? 0);
+  if (count === 0 && hidden !== undefined) {
+    return undefined;
+  }
+  const receiving =
+    count > 0 ? `${countText(count, 'other subscriber')} will` : 'Other subscribers may';
+  return `${receiving} get this message a second time.`;
+}
+
+async function confirmOtherReceivers(
+  subscription: string,
+  letter: MessageStatus,
+  context: CommandContext,
+): Promise<void> {
+  // The screen has asked already.
+  const warning = !context.screen && (await otherReceiversWarning(subscription, letter, context));
+  if (!warning) {
+    return;
+  }
+  if (!canAsk(context.shell)) {
+    throw new CommandError('not_confirmed', `${warning} To publish it anyway, add --yes.`);
+  }
+  await context.confirm();
 }
 
 /** Corrects a message of a queue in one step. */
@@ -190,11 +234,15 @@ async function sendAndDelete(
   name: string,
   letter: MessageStatus,
   correction: CorrectionJson,
+  isConfirmed: boolean,
   context: CommandContext,
 ): Promise<Resent | RefusedItem> {
   const { subscriptions } = await context.client();
   const subscription = await subscriptions.info(name, context.call);
   requireCapacity(subscription, payloadBytes(correction).length);
+  if (!isConfirmed) {
+    await confirmOtherReceivers(name, letter, context);
+  }
 
   const message = {
     ...parseAddress(letter.address!),

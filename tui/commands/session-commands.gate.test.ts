@@ -276,6 +276,9 @@ test('contexts are added, listed, used and forgotten, and their tokens are never
     );
     assert.not.match(listed.out, /[tT]oken|eyJ/);
     assert.is(succeeded(await run('whoami --context bob')).rows[0].username, 'bob');
+    succeeded(await run(`context add bob ${url} --if-not-exists --use`));
+    assert.is(succeeded(await run('whoami')).rows[0].username, 'bob');
+    succeeded(await run('context use ana'));
     succeeded(await run('context use bob'));
     assert.is(succeeded(await run('whoami')).rows[0].username, 'bob');
     assert.is((await run('context use nobody')).exitCode, 4);

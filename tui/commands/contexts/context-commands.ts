@@ -100,6 +100,9 @@ export const add = defineCommand({
       if (options.ca !== undefined && readCaOption(options.ca, {}) !== found.ca) {
         throw exists('another CA certificate');
       }
+      if (options.use) {
+        await store.use(name);
+      }
       return { name, nodes: found.nodes, added: false };
     }
   },

@@ -39,18 +39,17 @@ const unfitKeys = new Map(
   ]),
 );
 const hints = new Map([
-  ['overflow', 'A full subscription drops its oldest message, which RabbitMQ kept.'],
   ['single-active-consumer', 'maxLeased: 1 hands out one message at a time.'],
   ['max-priority', `Every queue has the priorities 0 to ${limits.priorityMax}.`],
   ['queue-type', 'A topic can be read again, as a stream can.'],
 ]);
 
-/** The notes for a length limit together with a dead letter exchange. */
+/** The notes for a length limit whose overflow RabbitMQ does not lose. */
 const overflowNotes = {
   queue:
     'RabbitMQ makes dead letters of the overflow. Here the full queue refuses new messages, so that none is lost.',
   subscription:
-    'RabbitMQ makes dead letters of the overflow. Here it is lost. To keep it, remove the length limit.',
+    'The length limit is left out. A full subscription would drop its oldest message, which RabbitMQ kept.',
 };
 
 /** The pattern of a policy. Undefined if JavaScript cannot read this regular expression. */
@@ -161,13 +160,13 @@ export function queueOptions(
     } else if (option && isBeyondRange(option, Number(value))) {
       options[option] = groupOptions[option].max;
       notes.push(`${noteOn(key, value)} It becomes the highest ${option}, ${options[option]}.`);
-    } else if (!needsNoNote(key, value, kind)) {
+    } else if (!needsNoNote(key, value)) {
       notes.push(noteOn(key, value));
     }
   }
   const deadRoute = deadRouteOf(settings);
   if (options.maxLength || options.maxBytes) {
-    Object.assign(options, overflowOf(settings, kind, notes));
+    convertOverflow(options, settings, kind, notes);
   }
   if (options.ttlMs && deadRoute) {
     options.expiredTo = 'dead';
@@ -175,21 +174,24 @@ export function queueOptions(
   return { options, notes, deadRoute };
 }
 
-/**
- * The option for the overflow of a length limit. Adds a note if RabbitMQ makes dead letters of the
- * overflow.
- */
-function overflowOf(
+/** Makes a length limit drop messages only if it did so in RabbitMQ. */
+function convertOverflow(
+  options: Record<string, unknown>,
   settings: ReadonlyMap<string, unknown>,
   kind: 'queue' | 'subscription',
   notes: string[],
-): DefinitionItem {
+): void {
   const overflow = settings.get('overflow');
-  const isKept = deadRouteOf(settings) !== undefined && overflow !== 'reject-publish';
-  if (isKept) {
-    notes.push(overflowNotes[kind]);
+  const isDeadLettered = deadRouteOf(settings) !== undefined && overflow !== 'reject-publish';
+  if (!isDeadLettered && !rejects(overflow)) {
+    options.overflow = 'drop-oldest';
+  } else if (kind === 'subscription') {
+    delete options.maxLength;
+    delete options.maxBytes;
+    notes.push(overflowNotes.subscription);
+  } else if (isDeadLettered) {
+    notes.push(overflowNotes.queue);
   }
-  return rejects(overflow) || (isKept && kind === 'queue') ? {} : { overflow: 'drop-oldest' };
 }
 
 function deadRouteOf(settings: ReadonlyMap<string, unknown>): DeadLetterRoute | undefined {
@@ -211,19 +213,15 @@ const rejects = (overflow: unknown) => String(overflow).startsWith('reject-publi
 const noteOn = (key: string, value: unknown) =>
   `${key} ${JSON.stringify(value)} has no equivalent. ${hints.get(key) ?? ''}`.trim();
 
-function needsNoNote(key: string, value: unknown, kind: 'queue' | 'subscription'): boolean {
+function needsNoNote(key: string, value: unknown): boolean {
   if (key === 'queue-type') {
     return value !== 'stream';
   }
   if (key === 'max-priority') {
     return Number(value) <= limits.priorityMax;
   }
-  if (key === 'overflow') {
-    return kind === 'queue' || !rejects(value);
-  }
-  return (
-    key === 'dead-letter-exchange' || key === 'dead-letter-routing-key' || aboutStorage.test(key)
-  );
+  const isConverted = ['overflow', 'dead-letter-exchange', 'dead-letter-routing-key'].includes(key);
+  return isConverted || aboutStorage.test(key);
 }
 
 /**

@@ -208,16 +208,17 @@ test('a grant for * comes with a warning, and is left out if a topic permission 
   assert.match(limitedTo('^eu').notes, "chasqui grant add intern '*' --consume");
 });
 
-test('an overflow that RabbitMQ keeps as dead letters is refused by a queue, and named as lost for a subscription', () => {
+test('an overflow that RabbitMQ keeps is refused by a queue, and a subscription gets no limit', () => {
   const given = { 'x-max-length': 2, 'x-dead-letter-exchange': 'dlx' };
   const { options, notes } = convertQueue(given);
   assert.equal(options, { maxLength: 2 });
   assert.match(notes[0]!, 'refuses new messages');
   const bindings = [{ source: 'amq.fanout', destination: 'q' }];
-  assert.match(
-    reasonsOf(fromRabbitMq({ queues: [{ name: 'q', arguments: given }], bindings }).skipped),
-    'it is lost',
-  );
+  for (const kept of [given, { 'x-max-length': 2, 'x-overflow': 'reject-publish' }]) {
+    const imported = fromRabbitMq({ queues: [{ name: 'q', arguments: kept }], bindings });
+    assert.match(reasonsOf(imported.skipped), 'The length limit is left out.');
+    assert.not.match(JSON.stringify(imported), 'maxLength');
+  }
 });
 
 test('a dead letter exchange becomes deadTo only if every dead letter goes to one queue', () => {

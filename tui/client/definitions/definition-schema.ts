@@ -253,16 +253,15 @@ export function withoutDefaults(
 }
 
 /**
- * A definition as an export has it. It names the defaults that an omission would not restore on
- * another broker. Without its URL, a webhook's other options have no effect, so all are omitted.
+ * A definition as an export has it. An ordered group names its attempts, because their default
+ * varies. Without its URL, a webhook's other options have no effect, so all are omitted.
  */
 export const exportedItem = (kind: DefinitionKind, item: DefinitionItem): DefinitionItem =>
-  withoutDefaults(kind, { ...item, webhook: undefined }, [
-    'disabled',
-    // Each of the two turns the other off.
-    ...(item.private || item.shared ? [] : ['private', 'shared']),
-    ...(item.ordered === 'key' ? ['maxAttempts'] : []),
-  ]);
+  withoutDefaults(
+    kind,
+    { ...item, webhook: undefined },
+    item.ordered === 'key' ? ['maxAttempts'] : [],
+  );
 
 /**
  * Normalizes a filter as a node does: `+` becomes `*`, and adjacent wildcards are sorted and keep

@@ -15,11 +15,7 @@ const lines = (changes: readonly Change[]) =>
   );
 
 const shop = {
-  users: [
-    { name: 'admin', admin: true, disabled: false },
-    { name: 'ana', disabled: false },
-    { name: 'leo', disabled: true },
-  ],
+  users: [{ name: 'admin', admin: true }, { name: 'ana' }, { name: 'leo', disabled: true }],
   topics: [{ name: 'shop', owner: 'admin', partitions: 2, private: true }],
   queues: [
     {
@@ -27,8 +23,6 @@ const shop = {
       owner: 'leo',
       leaseMs: 5_000,
       maxAttempts: 5,
-      private: false,
-      shared: false,
       ordered: 'key',
     },
   ],

@@ -9,7 +9,7 @@ import { deletingOptionSets } from './deleting-changes.ts';
 const lines = (changes: readonly Change[]) =>
   changes.map(({ action, name, fields }) => `${action} ${name} ${fields.map((one) => one.field)}`);
 
-test('an omission removes no protection, and an export restores the values that it was made with', () =>
+test('neither an unchanged file nor an older export removes a protection', () =>
   withNodeAndClient(async ({ definitions, queues, subscriptions, topics, users }) => {
     const file: DefinitionSet = {
       users: [{ name: 'leo' }],
@@ -26,16 +26,7 @@ test('an omission removes no protection, and an export restores the values that 
     await subscriptions.update('all', { private: true });
     await users.update('leo', { disabled: true, maxQueues: 3 });
     assert.equal(await definitions.apply(file), []);
-
-    const changed = await definitions.export();
-    assert.equal(lines(await definitions.apply(exported)), [
-      'update leo disabled',
-      'update open shared',
-      'update wages private',
-      'update all private',
-    ]);
-    await definitions.apply(changed);
-    assert.equal(await definitions.export(), changed);
+    assert.equal(await definitions.apply(exported), []);
   }));
 
 test('without consent, apply keeps the options that would delete messages, and makes the other changes', () =>

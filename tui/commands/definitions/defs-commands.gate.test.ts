@@ -49,7 +49,7 @@ test('an export as YAML or JSON rebuilds the broker elsewhere, without the thing
     exports[0]!,
     '  - name: "007"\n    owner: bob\n    leaseMs: 1m30s\n    maxBytes: 2MiB\n',
   );
-  assert.not.match(exports.join(), /unread|@mqtt|share(?!d)|argon|password/);
+  assert.not.match(exports.join(), /unread|@mqtt|share|argon|password/);
   await asAdmin(async ({ run }) => {
     assert.is((await run('defs apply -', { stdin: exports[0]! })).err, '4 created.\n');
     assert.is((await run('defs apply -', { stdin: exports[1]! })).err, 'Nothing to change.\n');
@@ -256,9 +256,9 @@ test('a RabbitMQ file is applied as far as it has an equivalent, and the rest is
     const [{ users, queues, subscriptions, grants }] = (await run('defs export --json')).rows;
     const own = { owner: 'admin', private: true };
     assert.equal(users.slice(-3), [
-      { name: 'billing', disabled: false },
-      { name: 'bob', disabled: false },
-      { name: 'ops', admin: true, disabled: false },
+      { name: 'billing' },
+      { name: 'bob' },
+      { name: 'ops', admin: true },
     ]);
     assert.equal(queues, [
       { name: 'mail-out', ...own, ttlMs: 60_000, expiredTo: 'dead', maxLength: 100 },

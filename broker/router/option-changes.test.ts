@@ -48,6 +48,7 @@ test('a preview counts what each option would delete, and nothing for a harmless
     await createBacklog(rig);
     const cases: [GroupPatch, string][] = [
       [{ ttlMs: 30 * minute }, '5 messages'],
+      [{ ttlMs: 70 * minute }, '5 messages'],
       [{ ttlMs: 2_000, deadTtlMs: 2_000 }, '8 messages and 2 dead letters'],
       [{ ttlMs: 2 * hour, deadTtlMs: 2 * hour }, 'nothing'],
       [{ ttlMs: 30 * minute, expiredTo: 'dead' }, 'nothing'],

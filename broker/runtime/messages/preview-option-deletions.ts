@@ -2,6 +2,7 @@
 
 import type { CountRange } from '../../../proto/http/update-preview.ts';
 import type { IEntry } from '../../../proto/log/protobuf-types.ts';
+import { expiringShare } from '../../../proto/shared/diagnosis/groups/lost-messages.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { messageSize } from '../../core/groups/data-partition-state.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
@@ -65,9 +66,13 @@ export async function countGroupDeletions(
   return { messages: largestOf([expired, dropped]), deadLetters };
 }
 
-/** Counts the messages that would expire soon, or before they are due. */
+/**
+ * Counts the messages that would expire soon, or before they are due. That includes those for which
+ * `why` would advise a longer TTL, so that a definitions file does not undo its advice.
+ */
 function countExpiring(source: QuerySource, group: DeliveryGroup, after: RetentionOptions) {
   const { now } = source;
+  const soonAt = now + Math.max(soonMs, (1 - expiringShare) * after.ttlMs);
   return countWaiting(source, group, (offset, { timestamp }) => {
     const deletedAt = (options: RetentionOptions) => {
       const deadline = group.expiries.deadlineOf(offset, timestamp ?? 0, options.ttlMs);
@@ -77,7 +82,7 @@ function countExpiring(source: QuerySource, group: DeliveryGroup, after: Retenti
     const isMoved = scheduled?.isPostponed && followsTtl(ruleById(group, scheduled.ruleId));
     const dueAt = isMoved ? 0 : (scheduled?.at ?? 0);
     const at = deletedAt(after);
-    return at <= Math.max(now + soonMs, dueAt) && at < deletedAt(group.definition);
+    return at <= Math.max(soonAt, dueAt) && at < deletedAt(group.definition);
   });
 }
 

@@ -20,7 +20,7 @@ export const lossRememberedMs = 3_600_000;
 const messages = (count: number) => `${formatCount(count)} message${count === 1 ? '' : 's'}`;
 
 /** A message is about to expire once it has waited for this share of its time. */
-const expiringShare = 0.8;
+export const expiringShare = 0.8;
 
 /** While no worker takes messages, all waiting ones are at risk. */
 export const allowedLosses = allowedFailures((health) =>

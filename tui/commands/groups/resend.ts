@@ -121,6 +121,7 @@ export const resend = (kind: GroupKind) =>
     options: { ...flagsOf(changeable), waiting: { ...waiting, rare: true }, yes },
     examples: [`chasqui ${kind.noun} resend ${kind.example} 7-1234 '{"card":"new"}'`],
     client: true,
+    deletesNothing: true,
     needs: needsPermission(kind, 'deleteMessage'),
     async current(args, context) {
       const { message: letter } = await originalOf(

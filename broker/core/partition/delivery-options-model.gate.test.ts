@@ -54,7 +54,8 @@ class Run {
   constructor(used: readonly Feature[], random: Random) {
     this.#used = used;
     this.#random = random;
-    this.#leader = new OneQueueLeader(Object.assign({}, ...used.map((name) => features[name])));
+    const options = Object.assign({}, ...used.map((name) => features[name]));
+    this.#leader = new OneQueueLeader({ deadMax: 1_000, ...options });
   }
 
   /** The model of the queue after all stored entries. */

@@ -181,7 +181,7 @@ export async function checkRoundTrip(backedUp: BackedUp): Promise<void> {
 
   const { before } = await succeed('restore', file, ...storeArgs);
   assert.is(before, join(data, saved!));
-  assert.equal(readdirSync(data), [saved]);
+  assert.equal(readdirSync(data), [saved, 'store.json']);
   assert.is(statSync(before).mode & 0o777, 0o600);
   assert.ok(await hasLaterQueue(`sqlite:${before}`));
 

@@ -227,6 +227,7 @@ function deleteUser(rows: RunningRows): Promise<void> {
     const address = urlOf(stage.ports, 'http');
     await rows.hold();
     stage.passTo('ben', await registerUser(address, 'ben'));
+    await admin.grants.put('ana', '*', ['publish', 'consume', 'admin']);
     await admin.users.handOver('ana', { to: 'ben' });
     await stage.replaceToken();
     await using client = await stage.connect();

@@ -55,7 +55,7 @@ test('an admin closes the broker, sees what stays public, and grants a prefix', 
     assert.is((await run('user free bob --yes')).exitCode, 0);
   }));
 
-test('definitions keep the privacy that they omit on a closed broker, and an export states it', () =>
+test('definitions keep the privacy that they omit on a closed broker, also in an export', () =>
   withNodeAndClient(async (client) => {
     await client.queues.create({ name: 'old' });
     await client.updateClusterSettings({ closed: true });
@@ -67,7 +67,7 @@ test('definitions keep the privacy that they omit on a closed broker, and an exp
     await client.definitions.apply(wanted);
     assert.equal(await client.definitions.plan(wanted), []);
     const exported = await client.definitions.export();
-    assert.is(exported.queues!.map((queue) => queue.private).join(), 'true,false,false');
+    assert.is(exported.queues!.map((queue) => queue.private).join(), 'true,,');
     assert.equal(await client.definitions.plan(exported), []);
   }));
 

@@ -46,7 +46,8 @@ test('a subscription delivers like a queue, and the life of its message names ev
       /subscription billing: dead.*late.*subscription mail: ready.*Address +shop\/eu/s,
       text,
     );
-    assert.match(await ui.press('E<enter>'), 'Resent as');
+    assert.match(await ui.press('E<enter>'), /1 other subscriber will get this.*▸ Cancel/s);
+    assert.match(await ui.press('<down><enter>'), 'Resent as');
   }));
 
 test('a topic lists its subscription also behind 500 others', () =>

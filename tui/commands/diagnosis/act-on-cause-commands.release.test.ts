@@ -346,7 +346,7 @@ test('a cause command leaves out the queues that the user may not change', () =>
     await run('grant add bob mail-2 --admin');
     const { rows, err } = await run(`cause retry ${smtp} -y --context bob`);
     assert.match(err, /may not change 4 queues.*3 messages in 1 queue\./s);
-    assert.equal(rows, [{ kind: 'queue', name: 'mail-2', retried: 3 }]);
+    assert.equal(rows, [{ kind: 'queue', name: 'mail-2', retried: 3, unexamined: 0 }]);
   }));
 
 test('a list of only the nodes names no queue, and says that no partition was counted', () =>

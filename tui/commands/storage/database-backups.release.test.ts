@@ -257,7 +257,7 @@ testOnce(
     writeFileSync(join(data, 'chasqui.db.before-20260301T120000Z.unfinished'), 'half');
 
     const { before } = await succeed('restore', file, ...storeArgs);
-    assert.equal(readdirSync(data), [basename(before)]);
+    assert.equal(readdirSync(data), [basename(before), 'store.json']);
   },
 );
 

@@ -41,10 +41,7 @@ test('definitions carry quotas, also those of the admin who applies them, and on
     );
     assert.is((await run('defs apply -', { stdin })).exitCode, 0);
     assert.is((await run('defs apply -', { stdin })).err, 'Nothing to change.\n');
-    assert.match(
-      (await run('defs export')).out,
-      '  - name: eve\n    maxBytes: 2GiB\n',
-    );
+    assert.match((await run('defs export')).out, '  - name: eve\n    maxBytes: 2GiB\n');
     await run('defs apply -', { stdin: 'users: [{ name: eve }]' });
     assert.is((await run('user info eve')).rows[0].maxBytes, 2 ** 31);
     await run('defs apply -', { stdin: 'users: [{ name: eve, maxBytes: 0 }]' });

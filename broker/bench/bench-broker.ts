@@ -167,6 +167,12 @@ export async function startBroker(
   });
 }
 
+/** The node's heap and buffers after a collection, in KB. */
+export async function memoryOf({ processes }: BenchBroker): Promise<number> {
+  const { heapUsed, arrayBuffers } = JSON.parse(await processes[0]!.ask('memory'));
+  return (heapUsed + arrayBuffers) / 1024;
+}
+
 /** The MQTT address of a node, whose second address it must be. A single node needs no name. */
 export function mqttUrlOf({ folder }: BenchBroker, node = ''): string {
   return JSON.parse(readFileSync(join(folder, node, 'node.json'), 'utf8')).addresses[1];

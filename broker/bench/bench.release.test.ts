@@ -5,6 +5,7 @@ import { testUnless } from '../test/rig/test-unless.ts';
 import { startBroker } from './bench-broker.ts';
 import { distance, stores } from './distance.bench.ts';
 import { failures } from './failures.bench.ts';
+import { features } from './features.bench.ts';
 import type { Scale } from './harness/benchmark.ts';
 import { reportResult } from './harness/report.ts';
 import { atTheLimits } from './limits.bench.ts';
@@ -91,6 +92,14 @@ test('the benchmark topics reports CPU time, delays and syncs for each kind of c
 test('the benchmark matches postpones, readies and deletes four fifths of the messages', async () => {
   const { findings } = await matches.run(tinyScale);
   assert.is(findings.filter(({ what, value }) => what.endsWith(': time') && value > 0).length, 3);
+});
+
+test('the benchmark features measures each feature with and without it, at two sizes', async () => {
+  const { table } = await features.run(tinyScale);
+  assert.ok(table!.length > 2);
+  for (const [what, size, ...cells] of table!.slice(1)) {
+    assert.match(`${cells[0]} ${cells[1]}`, /^-?[\d.]+ -?[\d.]+$/, `${what}, ${size}`);
+  }
 });
 
 test('the benchmark failures times a comparison that finds the planted value', async () => {

@@ -7,6 +7,7 @@ import { failover, forward, partitions } from './cluster.bench.ts';
 import { cure } from './cure.bench.ts';
 import { distance, stores } from './distance.bench.ts';
 import { failures } from './failures.bench.ts';
+import { features } from './features.bench.ts';
 import { growth } from './growth.bench.ts';
 import { guards } from './guards.bench.ts';
 import type { Benchmark, BenchResult, Scale } from './harness/benchmark.ts';
@@ -44,6 +45,7 @@ const longBenchmarks: readonly Benchmark[] = [
   timings,
   failures,
   matches,
+  features,
   atTheLimits,
   growth,
   overload,
@@ -70,7 +72,7 @@ const usage = [
   ...clusterBenchmarks.map(lineOf),
   '  --seconds N       duration of each measurement (default 4)',
   '  --rounds N        rounds of peers, steady, stores and distance (default 5)',
-  '  --only PATTERN    the rows of peers, steady, stores, distance, topics, failover or limits whose title matches, such as "one send, (Chasqui|Redis)"',
+  '  --only PATTERN    the rows of peers, steady, stores, distance, topics, failover, limits or features whose title matches, such as "one send, (Chasqui|Redis)"',
   '  --against DIR     a built checkout of another commit, as one more side of peers, steady, distance and topics',
   '  --profile DIR     CPU profiles of nodes and client',
   '  --megabytes N     the backlog of growth (default 1000)',

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { limits } from '../../proto/limits.ts';
-import { type BenchBroker, startBroker } from './bench-broker.ts';
+import { type BenchBroker, memoryOf, startBroker } from './bench-broker.ts';
 import type { Benchmark, BenchResult, Finding, Scale } from './harness/benchmark.ts';
 import { createQueues } from './harness/create-queues.ts';
 import { readThreadTimes, sumTimes } from './harness/measure.ts';
@@ -25,12 +25,6 @@ async function sendBuilds({ client }: BenchBroker, count: number, delayMs?: numb
     });
     await client.messages.send(builds);
   }
-}
-
-/** The node's heap and buffers after a collection, in KB. */
-async function memoryOf({ processes }: BenchBroker): Promise<number> {
-  const { heapUsed, arrayBuffers } = JSON.parse(await processes[0]!.ask('memory'));
-  return (heapUsed + arrayBuffers) / 1024;
 }
 
 /**

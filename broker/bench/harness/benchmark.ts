@@ -23,7 +23,7 @@ export interface Scale {
   readonly warmUp: number;
   /**
    * Chooses the rows of `peers`, `steady`, `stores`, `distance`, `topics` and `failover` by their
-   * titles, and the cases of `limits` by their names.
+   * titles, and the cases of `limits` and `features` by their names.
    */
   readonly only?: RegExp | undefined;
   /** The other built checkouts that `peers`, `steady`, `distance` and `topics` measure too. */

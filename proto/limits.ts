@@ -85,6 +85,16 @@ export const limits = {
   receiveMax: 500,
   settleMax: 500,
   resultBytesMax: 64 * 1024,
+  keepResultsMsMin: 1_000,
+  keepResultsMsMax: 30 * 24 * 3600_000,
+  /**
+   * The acked jobs with a result or a kept id that one queue keeps, and their bytes. Beyond either
+   * limit, it loses its oldest.
+   */
+  queueResultsMax: 1_000_000,
+  queueResultBytesMax: 1024 * 1024 * 1024,
+  /** Such jobs of all queues in a partition. Beyond this, the queue with the most loses its oldest. */
+  partitionResultsMax: 4_000_000,
   /** A consumer's progress with one message, as JSON. */
   progressBytesMax: 1024,
   /** The SDK reports progress, and asks for it, at most once in this time. */

@@ -96,6 +96,19 @@ export const groupOptions = {
     details:
       'If absent or 0, they stay. They count as expired. None is deleted while dead letters move to another queue',
   },
+  keepResultsMs: {
+    type: 'duration',
+    min: limits.keepResultsMsMin,
+    max: limits.keepResultsMsMax,
+    unset: -1,
+    subscriptionValue: -1,
+    level: 12,
+    heading: 'Expiry',
+    summary: 'Keep results and kept ids this long after the ack',
+    formHint: "Keep results and kept ids this long. Default: the history's age",
+    details:
+      "Only for queues. If it is not set, the history's age applies, by default 1h. If it is set, results count towards the owner's quota. The word default removes it, and so does -1 in REST and the SDK",
+  },
   deadTo: {
     type: 'text',
     max: limits.nameLengthMax,

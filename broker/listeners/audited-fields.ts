@@ -53,6 +53,7 @@ export const fieldForms: Readonly<Record<string, keyof typeof forms>> = {
   ttlMs: 'value',
   expiredTo: 'value',
   deadTtlMs: 'value',
+  keepResultsMs: 'value',
   deadTo: 'value',
   dedupWindowMs: 'value',
   dedupUntil: 'value',

@@ -81,6 +81,9 @@ export function toGroupOptions(
   if (kind !== 'queue') {
     refuseQueueOptions(same);
   }
+  if (merged.keepResultsMs !== undefined && merged.keepResultsMs < limits.keepResultsMsMin) {
+    throw invalidField('keepResultsMs', "is not at least 1000, or -1 for the history's age");
+  }
   const detail =
     (overflow && overflowProblem(kind, overflow, merged)) ??
     retryContradiction(merged) ??

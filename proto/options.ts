@@ -391,6 +391,16 @@ export const changeableTopicOptions = {
     details:
       'The limit also applies in the subscriptions of the topic. A change affects new messages only',
   },
+  dedupWindowMs: {
+    type: 'duration',
+    min: limits.dedupWindowMsDefault, // A repeated MQTT will relies on it.
+    max: limits.dedupWindowMsMax,
+    default: limits.dedupWindowMsDefault,
+    level: 12, // Except for the default, which the log omits.
+    summary: 'How long a dedup id is remembered',
+    details:
+      'A change also applies to the ids that the topic still remembers. With several partitions, a repeat needs the same key, or without a key the same address',
+  },
   description,
 } as const satisfies OptionTable;
 
@@ -510,7 +520,7 @@ export const messageOptions = {
     placeholder: 'id',
     summary: 'A second message with this id is not stored',
     details:
-      "Its sender gets the first message's receipt, marked as a duplicate. A queue remembers an id for its dedup window, or until the message is finished if it has unique jobs. A topic remembers an id for five minutes",
+      "Its sender gets the first message's receipt, marked as a duplicate. A queue or topic remembers an id for its dedup window. A queue with unique jobs remembers it until the message is finished",
   },
   ...deliveryOptions,
 } as const satisfies OptionTable;

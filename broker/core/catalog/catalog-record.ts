@@ -49,6 +49,7 @@ export type SubscriptionRecord = GroupRecord & { readonly kind: 'subscription' }
 
 export interface TopicRecord extends DefinitionIdentity {
   readonly kind: 'topic';
+  /** The options in their stored form, which topic-dedup-window.ts explains. */
   readonly options: TopicOptions;
   /** Number of partitions that store the topic's messages. It never changes. */
   readonly partitions: number;

@@ -1,8 +1,10 @@
+import { noExtension, type WindowExtension } from '../topics/topic-dedup-window.ts';
+
 export interface KnownId {
   readonly stream: number;
   readonly id: string;
   readonly offset: number;
-  /** The end of this id's dedup window, in ms. */
+  /** The end of this id's dedup window, in ms, without the extension of its topic. */
   readonly until: number;
 }
 
@@ -13,9 +15,11 @@ export interface KnownId {
 export class DedupTable {
   readonly #known = new Map<string, KnownId>(); // oldest first
   readonly #max: number;
+  readonly #extension: WindowExtension;
 
-  constructor(max: number) {
+  constructor(max: number, extension = noExtension) {
     this.#max = max;
+    this.#extension = extension;
   }
 
   get size(): number {
@@ -28,7 +32,7 @@ export class DedupTable {
    */
   find(stream: number, id: string, now: number): number | undefined {
     const known = this.#known.get(`${stream}/${id}`);
-    return known !== undefined && known.until > now ? known.offset : undefined;
+    return known !== undefined && this.#endOf(known) > now ? known.offset : undefined;
   }
 
   /**
@@ -39,7 +43,7 @@ export class DedupTable {
     const key = `${stream}/${id}`;
     this.#known.delete(key);
     this.#known.set(key, { stream, id, offset, until });
-    this.forget((oldest) => this.#known.size > this.#max || oldest.until <= at);
+    this.forget((oldest) => this.#known.size > this.#max || this.#endOf(oldest) <= at);
   }
 
   /** Evicts the oldest dedup ids for as long as `isOver` holds. */
@@ -61,5 +65,9 @@ export class DedupTable {
     for (const state of states) {
       this.record(state, Number.NEGATIVE_INFINITY);
     }
+  }
+
+  #endOf({ stream, until }: KnownId): number {
+    return until + this.#extension(stream);
   }
 }

@@ -1,6 +1,7 @@
 import type { IDedupRule } from '../../../proto/log/protobuf-types.ts';
 import { type SipKey, sipHash } from '../packed/sip-hash.ts';
 import { SortedTable, sortPositions, TableBlock, type TableRow } from '../packed/sorted-table.ts';
+import type { WindowExtension } from '../topics/topic-dedup-window.ts';
 import type { KnownId } from './dedup-table.ts';
 
 /**
@@ -15,6 +16,12 @@ const rowWidth = 6;
  */
 const droppedMax = { expired: 1_000, cut: 128 };
 
+/** An id that was dropped at time `at`, before its window ended at `until`. */
+export interface IdCut {
+  readonly at: number;
+  readonly until: number;
+}
+
 /**
  * The dedup ids of a partition, in typed arrays. Part of the replicated state. An id is kept as a
  * 96-bit hash with a secret key, so a sender cannot make two ids collide. Among a million ids, the
@@ -25,12 +32,13 @@ export class PackedDedupIds {
   readonly parts = new Map<number, TableBlock>();
   /**
    * The latest id that each queue or topic lost before its window ended. Only for reports, and not
-   * in checkpoints.
+   * in checkpoints. As in the rows, `until` lacks a topic's extension.
    */
-  readonly cuts = new Map<number, { readonly at: number; readonly until: number }>();
+  readonly cuts = new Map<number, IdCut>();
   /** The number of ids that the last `record` dropped before their windows ended. */
   displaced = 0;
   readonly #keys: readonly SipKey[];
+  readonly #extension: WindowExtension;
   /**
    * Rows of offset, stream, until and three words of hash. In log order, so that few blocks change
    * at a time.
@@ -42,7 +50,8 @@ export class PackedDedupIds {
   readonly #byStream = new SortedTable(2);
   readonly #counts = new Map<number, number>();
 
-  constructor({ key, idsMax, blocks }: IDedupRule, dirty: Set<number>) {
+  constructor({ key, idsMax, blocks }: IDedupRule, dirty: Set<number>, extension: WindowExtension) {
+    this.#extension = extension;
     this.rule = { key: Uint8Array.from(key!), idsMax: idsMax!, blocks: blocks ?? 0 };
     const word = (at: number) => new DataView(this.rule.key.buffer).getInt32(at, true);
     this.#keys = [0, 16].map((at) => ({
@@ -79,7 +88,7 @@ export class PackedDedupIds {
     ) {
       const row = this.#rows.get([hit[1]!])!;
       if (row[1] === stream && row[4] === second && row[5] === third) {
-        return row[2]! > now ? row[0] : undefined;
+        return this.#endOf(row) > now ? row[0] : undefined;
       }
     }
     return undefined;
@@ -91,7 +100,7 @@ export class PackedDedupIds {
    */
   record({ stream, id, offset, until }: KnownId, at: number): void {
     this.displaced = 0;
-    if (until <= at) {
+    if (until + this.#extension(stream) <= at) {
       return;
     }
     const hash = hashId(this.#keys, stream, id);
@@ -109,7 +118,7 @@ export class PackedDedupIds {
     for (let left = Math.min(droppedMax.cut, count / 8); left > 0; left--) {
       const row = this.#oldest(largest)!;
       this.#drop(row);
-      if (row[2]! <= at) {
+      if (this.#endOf(row) <= at) {
         continue;
       }
       this.displaced += 1;
@@ -123,10 +132,19 @@ export class PackedDedupIds {
    */
   *expired(at: number): Generator<TableRow> {
     for (const stream of Float64Array.from(this.#counts.keys()).sort()) {
-      for (let row = this.#oldest(stream); row && row[2]! <= at; row = this.#oldest(stream)) {
+      let row = this.#oldest(stream);
+      while (row && this.#endOf(row) <= at) {
         yield row;
+        row = this.#oldest(stream);
       }
     }
+  }
+
+  /** The latest id that a queue or topic has lost early, while the id's window lasts. */
+  openCut(stream: number, now: number): IdCut | undefined {
+    const cut = this.cuts.get(stream);
+    const until = cut ? cut.until + this.#extension(stream) : 0;
+    return cut && until > now ? { at: cut.at, until } : undefined;
   }
 
   /** Drops one batch of the ids whose windows have ended. */
@@ -138,8 +156,8 @@ export class PackedDedupIds {
         break;
       }
     }
-    for (const [stream, { until }] of this.cuts) {
-      if (until <= at) {
+    for (const stream of this.cuts.keys()) {
+      if (!this.openCut(stream, at)) {
         this.cuts.delete(stream);
       }
     }
@@ -174,6 +192,11 @@ export class PackedDedupIds {
     for (const stream of streams) {
       this.#counts.set(stream, (this.#counts.get(stream) ?? 0) + 1);
     }
+  }
+
+  /** The end of a row's dedup window. */
+  #endOf(row: TableRow): number {
+    return row[2]! + this.#extension(row[1]!);
   }
 
   #oldest(stream: number): TableRow | undefined {

@@ -31,6 +31,7 @@ import { decodePostponeRule } from '../postpone/stored-postpone-rule.ts';
 import { scheduleOf } from '../schedules/schedule-record.ts';
 import { ScheduleTable } from '../schedules/schedule-table.ts';
 import { SubscriptionRoutes } from '../topics/subscription-routes.ts';
+import { extensionOf, type WindowExtension } from '../topics/topic-dedup-window.ts';
 import { decodeTopicDefinition, TopicStream } from '../topics/topic-stream.ts';
 import { encodePart, hashParts, restoreTablePart } from './checkpoint/checkpoint-part-codec.ts';
 import { decodeGroupState } from './checkpoint/group-state-codec.ts';
@@ -88,7 +89,8 @@ export class DataPartitionState implements StateMachine {
    */
   readonly miscounted = new Set<string>();
   readonly senders = new SenderTables();
-  readonly dedup = new DedupTable(limits.dedupIdsMax);
+  readonly dedupExtension: WindowExtension = (id) => extensionOf(this.topics.get(id)?.definition);
+  readonly dedup = new DedupTable(limits.dedupIdsMax, this.dedupExtension);
   packedIds: PackedDedupIds | undefined; // replaces `dedup` once a log entry has switched it on
   readonly garbage = new PrunableEntries();
   readonly retained = new RetainedIndex({
@@ -223,7 +225,7 @@ export class DataPartitionState implements StateMachine {
   }
 
   #applyDedupRule(rule: IDedupRule, at: number): void {
-    this.packedIds ??= new PackedDedupIds(rule, this.#dirty);
+    this.packedIds ??= new PackedDedupIds(rule, this.#dirty, this.dedupExtension);
     for (const known of this.dedup.encode()) {
       this.packedIds.record(known, at);
     }
@@ -488,7 +490,7 @@ export class DataPartitionState implements StateMachine {
     }
   }
 
-  /** Records a message's dedup id in `table`, for the window of its queue or topic. */
+  /** Records a message's dedup id in `table`, for its queue's window or a topic's default. */
   recordDedupId(
     table: Pick<DedupTable, 'record'>,
     offset: number,

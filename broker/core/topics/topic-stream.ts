@@ -11,7 +11,9 @@ import { UnorderedTimeRanges } from './unordered-time-ranges.ts';
 
 export interface TopicDefinition
   extends DefinitionIdentity,
-    OptionValues<typeof changeableTopicOptions> {
+    Omit<OptionValues<typeof changeableTopicOptions>, 'dedupWindowMs'> {
+  /** The topic's own dedup window. Absent or 0 for the default (topic-dedup-window.ts). */
+  readonly dedupWindowMs?: number;
   /** The number of partitions of the topic. */
   readonly partitions: number;
 }

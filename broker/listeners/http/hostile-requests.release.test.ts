@@ -89,7 +89,13 @@ const topic = {
   bytes: 0,
   inPerSecond: 0,
   pending: false,
-  options: { retentionMs: 60_000, retentionBytes: 1024 * 1024, ttlMs: 0, private: false },
+  options: {
+    retentionMs: 60_000,
+    retentionBytes: 1024 * 1024,
+    ttlMs: 0,
+    dedupWindowMs: 300_000,
+    private: false,
+  },
 };
 const { partition: _partition, ...group } = queue;
 const subscription = {

@@ -1,5 +1,6 @@
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import type { GroupRecord, TopicRecord } from '../../core/catalog/catalog-record.ts';
+import { fromStoredTopicOptions } from '../../core/topics/topic-dedup-window.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
 import type { CatalogService, ResourceKind } from '../catalog-service.ts';
 import { definitionSeenBy } from '../groups/definition-seen-by.ts';
@@ -33,6 +34,8 @@ export async function readDefinition(
     partitions: ports.ofRecord(record).map(({ partition }) => partition),
     ...(record.kind === 'subscription' && { filter: record.filter }),
     options:
-      record.kind === 'topic' ? record.options : fromGroupOptions(record.kind, record.options),
+      record.kind === 'topic'
+        ? fromStoredTopicOptions(record.options)
+        : fromGroupOptions(record.kind, record.options),
   };
 }

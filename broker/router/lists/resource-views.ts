@@ -19,6 +19,7 @@ import { changesWithStoredStats } from '../../core/diagnosis/incidents/stored-ba
 import { detectChanges, type PartitionWork } from '../../core/diagnosis/trends/detect-changes.ts';
 import { ackPercentiles } from '../../core/dispatch/ack-latency.ts';
 import type { GroupOptions as LoggedOptions } from '../../core/groups/group-options.ts';
+import { fromStoredTopicOptions } from '../../core/topics/topic-dedup-window.ts';
 import { meanRunMsOf } from '../../runtime/lists/partition-counts.ts';
 import type {
   GroupPart,
@@ -205,7 +206,8 @@ export function topicView(
   record: TopicRecord,
   parts: readonly TopicPart[],
 ): TopicView {
-  const { id, name, owner, createdAt, options } = record;
+  const { id, name, owner, createdAt } = record;
+  const options = fromStoredTopicOptions(record.options);
   const partitions = ports.ofRecord(record).map(({ partition }) => partition);
   const totals = sumFields(parts, ['accepted', 'kept', 'bytes', 'inPerSecond']);
   const pending = isPending(record, parts, partitions.length);

@@ -6,12 +6,12 @@ import { BrokerError } from '../../core/broker-error.ts';
 import { type Actor, may, type Resource } from '../../core/catalog/access/authorize.ts';
 import { existingOrAutoTopic } from '../../core/catalog/access/creation-rules.ts';
 import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
+import { toStoredTopicOptions } from '../../core/topics/topic-dedup-window.ts';
 import type { CatalogService } from '../catalog-service.ts';
 
-const options = withDefaults(topicOptions, {
-  retentionMs: 3600_000,
-  retentionBytes: 64 * 1024 * 1024,
-});
+const options = toStoredTopicOptions(
+  withDefaults(topicOptions, { retentionMs: 3600_000, retentionBytes: 64 * 1024 * 1024 }),
+);
 
 /**
  * The use for which a topic is needed. An ordinary filter works without its topic, but a shared

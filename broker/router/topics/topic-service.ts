@@ -14,6 +14,7 @@ import { BrokerError } from '../../core/broker-error.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { mayAdopt } from '../../core/catalog/access/creation-rules.ts';
 import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
+import { toStoredTopicOptions } from '../../core/topics/topic-dedup-window.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import { checkFields, invalidField } from '../input-checks.ts';
 import type { ListPage, ListRequest, Page, SearchedPage } from '../lists/list-types.ts';
@@ -55,7 +56,12 @@ export class TopicService implements api.TopicCalls {
     if (partitions > 1 && name === reservedTopic) {
       throw invalidField('partitions', `must be 1 for ${name}`);
     }
-    const record = await this.#createOrAdopt(actor, name, partitions, options);
+    const record = await this.#createOrAdopt(
+      actor,
+      name,
+      partitions,
+      toStoredTopicOptions(options),
+    );
     return (await catalog.viewCreated(record, topicViews)) ?? topicView(catalog.ports, record, []);
   }
 
@@ -77,10 +83,8 @@ export class TopicService implements api.TopicCalls {
     const change = { kind: 'topic', name, patch } as const;
     const record = await changeOptions(this.#catalog, actor, change, (before) => {
       const adopter = mayAdopt(actor, before) ? before.owner || actor.user : undefined;
-      return topicUpdate(before, adopter, {
-        ...before.options,
-        ...checkFields(TopicOptionsPatch, patch),
-      });
+      const options = { ...before.options, ...checkFields(TopicOptionsPatch, patch) };
+      return topicUpdate(before, adopter, toStoredTopicOptions(options));
     });
     return (await topicViews(this.#catalog.ports, [record]))[0]!;
   }

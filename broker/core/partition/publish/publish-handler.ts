@@ -111,7 +111,7 @@ export class PublishHandler extends LeaderPart {
   /** The term nonce of this leader's messages. It is drawn at the first publish. */
   #termNonce = 0;
   /** Dedup ids of uncommitted messages. The replicated state has the committed ones. */
-  readonly #dedup = new DedupTable(Number.POSITIVE_INFINITY);
+  readonly #dedup: DedupTable;
   /** For each queue and key: the newest uncommitted message with a due time. */
   readonly #delayed = new Map<string, { readonly offset: number; readonly at: number }>();
   readonly unique: UniqueJobs;
@@ -129,6 +129,7 @@ export class PublishHandler extends LeaderPart {
     counting: TrafficCounter,
   ) {
     super(leader);
+    this.#dedup = new DedupTable(Number.POSITIVE_INFINITY, leader.state.dedupExtension);
     this.#counting = counting;
     this.#inboxes = inboxes;
     this.#overflow = overflow;

@@ -36,16 +36,32 @@ export function identityOf(
   };
 }
 
-export interface GroupDefinition extends DefinitionIdentity, GroupOptions {
-  /** A subscription's filter in canonical form. Empty for a queue. */
+/** The offsets [from, until) at which a subscription had a filter. */
+export interface FilterPeriod {
   readonly filter: string;
+  readonly from: number;
+  /** 0 if the subscription still has the filter. */
+  readonly until: number;
+  /** Whether this period stands for older ones, and may match more than they did. */
+  readonly isMerged: boolean;
+}
+
+export interface GroupDefinition extends DefinitionIdentity, GroupOptions {
+  /** A subscription's first filter in canonical form. Empty for a queue. */
+  readonly filter: string;
+  /** All filters of a subscription that has several. Read them with `filtersOf`. */
+  readonly filters?: string[];
   /**
    * The filters that a `$share` group collects in place of `filter`, once it has taken a private
    * topic.
    */
   readonly routes?: string[];
-  /** The offset at which the group last lost a route. */
+  /** The offset at which the group last lost a route or a filter. */
   readonly narrowedAt?: number;
+  /** The offset at which the subscription last gained a filter. */
+  readonly widenedAt?: number;
+  /** The periods of the filters that were added or removed (topics/filter-periods.ts). */
+  readonly filterPeriods?: FilterPeriod[];
   /**
    * Set if the subscription starts in the past. It gets messages from offset `from` on, published
    * at or after `time`.
@@ -53,13 +69,32 @@ export interface GroupDefinition extends DefinitionIdentity, GroupOptions {
   readonly fill: { readonly from: number; readonly time: number } | undefined;
 }
 
+/** All filters of a subscription, in the catalog or in a partition. A queue has none. */
+export function filtersOf(group: {
+  readonly filter: string;
+  readonly filters?: readonly string[];
+}): readonly string[] {
+  return group.filters ?? (group.filter === '' ? [] : [group.filter]);
+}
+
+function decodePeriod({ filter, from, until, isMerged }: StoredPeriod): FilterPeriod {
+  return { filter: filter ?? '', from: from ?? 0, until: until ?? 0, isMerged: Boolean(isMerged) };
+}
+
+type StoredPeriod = NonNullable<IGroupDefined['filterPeriods']>[number];
+
 export function decodeDefinition(defined: IGroupDefined): GroupDefinition {
   return {
     ...identityOf(defined),
     ...decodeGroupOptions(defined.options),
     filter: defined.filter ?? '',
+    ...(defined.filters?.length && { filters: defined.filters }),
     ...(defined.routes?.length && { routes: defined.routes }),
     ...(defined.narrowedAt && { narrowedAt: defined.narrowedAt }),
+    ...(defined.widenedAt && { widenedAt: defined.widenedAt }),
+    ...(defined.filterPeriods?.length && {
+      filterPeriods: defined.filterPeriods.map(decodePeriod),
+    }),
     fill: defined.fill ? { from: defined.fill.from ?? 0, time: defined.fill.time ?? 0 } : undefined,
   };
 }
@@ -72,9 +107,12 @@ export function encodeDefinition(definition: GroupDefinition): IGroupDefined {
     createdAt,
     catalogOffset,
     filter,
+    filters = [],
     fill,
     routes = [],
     narrowedAt = null,
+    widenedAt = null,
+    filterPeriods = [],
     ...options
   } = definition;
   return {
@@ -84,9 +122,12 @@ export function encodeDefinition(definition: GroupDefinition): IGroupDefined {
     createdAt,
     catalogOffset,
     filter,
+    filters,
     fill: fill ?? null,
     routes,
     narrowedAt,
+    widenedAt,
+    filterPeriods,
     options,
   };
 }

@@ -75,15 +75,10 @@ export function toGroupOptions(
       toWebhook({ webhook, webhookSecret, webhookConcurrency, webhookHeaders }, before?.webhook) ??
       null,
   });
-  if (merged.rate !== undefined && parseRate(merged.rate) === undefined) {
-    throw invalidField('rate', `is not ${rateRule}, or 0 for no limit`);
-  }
   if (kind !== 'queue') {
     refuseQueueOptions(same);
   }
-  if (merged.keepResultsMs !== undefined && merged.keepResultsMs < limits.keepResultsMsMin) {
-    throw invalidField('keepResultsMs', "is not at least 1000, or -1 for the history's age");
-  }
+  refuseInvalidValues(merged);
   const detail =
     (overflow && overflowProblem(kind, overflow, merged)) ??
     retryContradiction(merged) ??
@@ -95,6 +90,17 @@ export function toGroupOptions(
     throw new BrokerError('invalid_options', { detail });
   }
   return merged;
+}
+
+/** Refuses the values that the schema cannot tell from valid ones. */
+function refuseInvalidValues({ rate, keepResultsMs }: LoggedOptions): void {
+  if (rate !== undefined && parseRate(rate) === undefined) {
+    throw invalidField('rate', `is not ${rateRule}, or 0 for no limit`);
+  }
+  if (keepResultsMs !== undefined && keepResultsMs < limits.keepResultsMsMin) {
+    const rule = `at least ${limits.keepResultsMsMin}, or -1 for the history's age`;
+    throw invalidField('keepResultsMs', `is not ${rule}`);
+  }
 }
 
 /**

@@ -267,14 +267,14 @@ const settings = {
     Type.Integer({
       minimum: limits.historyMsMin,
       maximum: limits.historyMsMax,
-      description: 'How long finished messages and their results are kept',
+      description: 'How long finished messages are kept. It is also the default of keepResultsMs',
     }),
   ),
   historyBytes: Type.Optional(
     Type.Integer({
       minimum: limits.historyBytesMin,
       maximum: limits.historyBytesMax,
-      description: 'The maximum size of finished messages and results in each partition',
+      description: 'The maximum size of finished messages in each partition',
     }),
   ),
   copies: optionalInteger({

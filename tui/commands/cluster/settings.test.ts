@@ -75,6 +75,7 @@ test('a shorter or smaller history waits for a yes, and a larger one does not', 
   for (const option of ['--history 1m', '--history-bytes 8MiB']) {
     const { err, patches } = await runAt(settings, option);
     assert.match(err, /history shrinks from (1h to 1m|64 ?MiB to 8 ?MiB)\..*needs --yes/s);
+    assert.is(err.includes('Queues without --keep-results also lose'), option === '--history 1m');
     assert.equal(patches, []);
   }
 

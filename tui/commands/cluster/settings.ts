@@ -43,11 +43,11 @@ export const settings = defineCommand({
       ...yesOrNo('The session of an offline MQTT client keeps QoS 0 messages'),
       label: 'offline QoS 0',
     },
-    history: duration('How long finished messages and their results are kept', {
+    history: duration('How long finished messages are kept; also the default of --keep-results', {
       min: limits.historyMsMin,
       max: limits.historyMsMax,
     }),
-    historyBytes: size('The size of the finished messages and results that each partition keeps', {
+    historyBytes: size('The size of the finished messages that each partition keeps', {
       min: limits.historyBytesMin,
       max: limits.historyBytesMax,
     }),
@@ -117,13 +117,18 @@ async function historyWarning(
   const { historyMs: ms = 0, historyBytes: bytes = 0 } = await (await client()).clusterSettings(
     call,
   );
+  const isShorter = history !== undefined && history < ms;
   const changes = [
-    history && history < ms && `from ${durationText(ms)} to ${durationText(history)}`,
+    isShorter && `from ${durationText(ms)} to ${durationText(history)}`,
     historyBytes && historyBytes < bytes && `from ${sizeText(bytes)} to ${sizeText(historyBytes)}`,
   ].filter(Boolean);
-  return changes.length === 0
-    ? undefined
-    : `The history shrinks ${changes.join(' and ')}. That deletes older finished messages of all queues, with their results and kept dedup ids.`;
+  if (changes.length === 0) {
+    return undefined;
+  }
+  const warning = `The history shrinks ${changes.join(' and ')}. That deletes older finished messages of all queues.`;
+  return isShorter
+    ? `${warning} Queues without --keep-results also lose their older results and kept dedup ids.`
+    : warning;
 }
 
 /**

@@ -6,7 +6,7 @@ import { longestWait, namedJobs, uniqueIds } from './rows/jobs.ts';
 import { deletedMatches, postponedRows } from './rows/matches.ts';
 import { mqttSession, mqttShare, wildcardShare } from './rows/mqtt.ts';
 import { limitPerKey, orderedQueue, plainQueue, subscription } from './rows/queues.ts';
-import { results } from './rows/results.ts';
+import { keptResults, results } from './rows/results.ts';
 import { schedule } from './rows/schedules.ts';
 import { sqs, sqsSubscription } from './rows/sqs.ts';
 import { webhook } from './rows/webhooks.ts';
@@ -17,6 +17,7 @@ export const rows: readonly Row[] = [
   limitPerKey,
   subscription,
   results,
+  keptResults,
   uniqueIds,
   longestWait,
   namedJobs,

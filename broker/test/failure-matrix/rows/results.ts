@@ -92,3 +92,50 @@ export const results: Row = {
     };
   },
 };
+
+/**
+ * A queue keeps the results and ids of its jobs. One job ends before the mishap, and the others
+ * after it. A second send of each must get the result of the first.
+ */
+export const keptResults: Row = {
+  name: 'kept results',
+  async open(cell) {
+    const queue = await cell.createQueue({
+      dedupUntil: 'end',
+      keepAckedIds: true,
+      keepResultsMs: 2 * 86_400_000,
+    });
+    const jobOf = (payload: Payload) => ({ payload, dedupId: `job-${payload.n}` });
+    const kept: Payload[] = [];
+    if (cell.keeps !== 'nothing') {
+      const early = { n: 0, text: 'early' };
+      await queue.send(jobOf(early));
+      const [message] = await queue.receiveBatch();
+      await message!.ack({ result: early });
+      kept.push(early);
+    }
+    const worker = startHoldingWorker(cell, queue, { results: true });
+    return {
+      async send(payloads) {
+        const ids = idsOf(await queue.send(payloads.map(jobOf)));
+        kept.push(...payloads.filter((one) => cell.keeps !== 'nothing' || !cell.isOld(one)));
+        return ids;
+      },
+      hold: worker.hold,
+      letGo: worker.letGo,
+      async check() {
+        const { accepted } = (await queue.info()).counts;
+        const ends = await queue.send(kept.map(jobOf), { wait: true });
+        assert.equal(
+          ends.map(({ result }) => result),
+          kept,
+        );
+        assert.is(
+          (await queue.info()).counts.accepted,
+          accepted,
+          'a finished job was stored again',
+        );
+      },
+    };
+  },
+};

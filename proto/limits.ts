@@ -53,6 +53,9 @@ export const limits = {
   /** Levels in an address (topic and path) or a filter. */
   addressLevelsMax: 128,
   addressBytesMax: 1024,
+  subscriptionFiltersMax: 100,
+  /** The removed filters whose messages a subscription to a private topic may still hold. */
+  formerFiltersMax: 1_000,
   contentTypeLengthMax: 128,
   idempotencyKeyLengthMax: 128,
   producerIdLengthMax: 64,

@@ -151,10 +151,11 @@ test("a handler's context is valid as options, and stop() and close() serve as l
   withNodeAndClient(async (client) => {
     await client.queues.create({ name: 'q' });
     await client.queues.create({ name: 'next' });
-    const [queue, next] = ['q', 'next'].map(client.queue, client);
-    const worker = queue!.work((_, context) => next!.send(message, context), { onError() {} });
-    await queue!.send({ ...message, maxAttempts: 1 }, any({ wait: true, unset: undefined }));
-    assert.is((await next!.info()).counts.ready, 1);
+    const queue = client.queue('q');
+    const next = client.queue('next');
+    const worker = queue.work((_, context) => next.send(message, context), { onError() {} });
+    await queue.send({ ...message, maxAttempts: 1 }, any({ wait: true, unset: undefined }));
+    assert.is((await next.info()).counts.ready, 1);
 
     await Reflect.apply(worker.stop, process, ['SIGTERM', 15]);
     await Reflect.apply(client.close, client, [new Event('abort')]);

@@ -7,11 +7,10 @@ import { withCommands } from './test/with-commands.ts';
 test('an empty file, stdin, argument or variable neither removes nor replaces anything', () =>
   withCommands(
     async ({ run, directory }) => {
-      const [empty, blank] = ['', '\ufeff \r\n\t\n'].map((text, index) => {
-        const file = join(directory, String(index));
-        writeFileSync(file, text);
-        return file;
-      });
+      const empty = join(directory, 'empty');
+      writeFileSync(empty, '');
+      const blank = join(directory, 'blank');
+      writeFileSync(blank, '\ufeff \r\n\t\n');
       // No message is sent to this queue, so the URL is never called.
       const webhook = `--webhook http://127.0.0.1:1 --webhook-secret whsec_${btoa('s'.repeat(24))}`;
       await run(`queue create hook ${webhook} --webhook-header Tenant:7`);

@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { type CommandRig, withCommands } from './test/with-commands.ts';
 
 const warning = 'This change deletes 1 message of the queue orders.';
-const answering = (answer: string) => ({
+const terminalWithAnswer = (answer: string) => ({
   terminal: { stdin: true, stderr: true },
   answers: [answer],
 });
@@ -34,11 +34,11 @@ test('a command that would delete messages changes nothing until the user agrees
       const { exitCode, err } = await run(command);
       assert.is(exitCode, 2, command);
       assert.match(err, /This change deletes \d message.*add --yes/);
-      assert.is((await run(command, answering('n'))).exitCode, 2, command);
+      assert.is((await run(command, terminalWithAnswer('n'))).exitCode, 2, command);
       assert.equal(await optionsOf(name), before, command);
     }
 
-    assert.is((await run(changes[0][1], answering('y'))).rows[0].options.ttlMs, 2_000);
+    assert.is((await run(changes[0][1], terminalWithAnswer('y'))).rows[0].options.ttlMs, 2_000);
     for (const [, command] of changes.slice(2)) {
       const { exitCode, err } = await run(`${command} --yes`);
       assert.equal([exitCode, err.startsWith('Warning: This change deletes')], [0, true], err);

@@ -75,13 +75,13 @@ export const BrokerCause = component('BrokerCause', {
   details: Type.Optional(
     Type.Array(Type.String(), {
       description:
-        'For a node or a link: what was measured, and the missing replicas. For devices and programs: the clients',
+        'For a node or a link: what was measured, and the missing replicas. For devices and programs: the clients. For a topic: the effect',
     }),
   ),
   advice: Type.String({ description: 'Human-readable advice' }),
   facts: Type.Record(Type.String(), Type.Union([Type.String(), Type.Number()]), {
     description:
-      'The names in the title, such as `node`, `peer`, `user`, `host` or `budget`, and the metrics of an unhealthy node',
+      'The names in the title, such as `node`, `peer`, `user`, `topic`, `host` or `budget`, and the metrics of an unhealthy node',
   }),
   queues: count('All affected queues, listed or not'),
   subscriptions: count('All affected subscriptions, listed or not'),

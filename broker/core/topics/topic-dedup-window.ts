@@ -14,9 +14,15 @@ export type WindowExtension = (stream: number) => number;
 
 export const noExtension: WindowExtension = () => 0;
 
+type StoredWindow = { readonly dedupWindowMs?: number } | undefined;
+
+/** The dedup window of a topic with these stored options, in ms. */
+export const dedupWindowOf = (stored: StoredWindow): number =>
+  stored?.dedupWindowMs || limits.dedupWindowMsDefault;
+
 /** The extension of a topic with these stored options. 0 if there is no such topic. */
-export const extensionOf = (stored: { readonly dedupWindowMs?: number } | undefined): number =>
-  stored?.dedupWindowMs ? stored.dedupWindowMs - limits.dedupWindowMsDefault : 0;
+export const extensionOf = (stored: StoredWindow): number =>
+  dedupWindowOf(stored) - limits.dedupWindowMsDefault;
 
 /** Converts a topic's options to their stored form. */
 export const toStoredTopicOptions = (options: TopicOptions): TopicOptions =>
@@ -27,5 +33,5 @@ export const toStoredTopicOptions = (options: TopicOptions): TopicOptions =>
 /** Converts a topic's stored options to those that users see. */
 export const fromStoredTopicOptions = (stored: TopicOptions): TopicOptions => ({
   ...stored,
-  dedupWindowMs: stored.dedupWindowMs || limits.dedupWindowMsDefault,
+  dedupWindowMs: dedupWindowOf(stored),
 });

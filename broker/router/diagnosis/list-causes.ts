@@ -42,6 +42,7 @@ import { GroupAnnotations } from './finding-start-and-culprit.ts';
 import { retainedIncidents } from './list-incidents.ts';
 import { errorsOfGroup, type GroupEffect } from './merge-error-counts.ts';
 import { type NodeCause, nodeCauses } from './node-causes.ts';
+import { topicDedupCauses } from './topic-dedup-causes.ts';
 
 /**
  * A working queue or subscription with a few retries. They may all come from one unhealthy worker
@@ -72,10 +73,11 @@ export async function listCauses(
   const records = [...state.queues.values(), ...state.subscriptions.values()].filter(
     isVisibleTo(state, actor),
   );
-  const [parts, earlier, ofClients] = await Promise.all([
+  const [parts, earlier, ofClients, ofTopics] = await Promise.all([
     gatherParts(survey, records),
     describeCluster(),
     clients.causes(actor),
+    topicDedupCauses(survey, actor),
   ]);
   // The leaders may have waited until their store counted as hung.
   const hasHealthProblem = [...parts.values()].some((own) =>
@@ -93,6 +95,9 @@ export async function listCauses(
   await sorter.addSuspects();
   for (const finding of ofClients) {
     sorter.list.add(subjectOfClients(state, actor, finding));
+  }
+  for (const subject of ofTopics) {
+    sorter.list.add(subject);
   }
 
   const selected = await survey.timeSlicer.finish(

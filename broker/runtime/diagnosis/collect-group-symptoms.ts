@@ -95,8 +95,8 @@ export function symptomsOf(source: QuerySource, group: DeliveryGroup): Symptoms 
   if (target && reason && needsDeadTo(group)) {
     symptoms.notMoved = { target, reason };
   }
-  const cut = source.log.state.packedIds?.cuts.get(group.id);
-  if (cut && cut.until > source.now) {
+  const cut = source.log.state.packedIds?.openCut(group.id, now);
+  if (cut) {
     symptoms.forgetsIds = { partition, since: cut.at, earlyMs: cut.until - cut.at };
   }
   Object.assign(

@@ -26,6 +26,7 @@ import type { UnpostponedCounts } from '../../core/postpone/postponer.ts';
 import type { EncodedRule, PostponeRule } from '../../core/postpone/stored-postpone-rule.ts';
 import type { ChartPart, ChartRead } from '../charts/read-charts.ts';
 import type { ErrorCounts } from '../diagnosis/error-count-types.ts';
+import type { TopicIdCut } from '../diagnosis/topic-id-cuts.ts';
 import type { SchedulePart } from '../schedules/read-schedule-progress.ts';
 import type { AddressQuery, AddressQueryResults } from '../topics/address-tree-query-types.ts';
 import type { PrefixedJobs, PrefixedJobsQuery } from './prefixed-jobs-query-types.ts';
@@ -194,6 +195,8 @@ export type PartitionQuery =
   | { readonly type: 'historyStart' }
   /** Finds the groups that seem to be late or to fail. */
   | { readonly type: 'suspects'; readonly onlySubscriptions: boolean }
+  /** Lists the topics that lose dedup ids early. Needs feature level 12. */
+  | { readonly type: 'topicIdCuts' }
   /** Gets the stored incidents of a group, or of all groups. */
   | { readonly type: 'incidents'; readonly group?: number }
   /** Counts the messages of a group that these options would delete. */
@@ -638,6 +641,7 @@ export interface QueryResults extends AddressQueryResults {
   readonly finished: PageOf<FinishedRow>;
   readonly historyStart: number;
   readonly suspects: readonly number[];
+  readonly topicIdCuts: readonly TopicIdCut[];
   readonly incidents: readonly {
     readonly id: number;
     readonly incidents: readonly StoredIncident[];

@@ -2,6 +2,7 @@ import { storedIncidents, suspectGroups } from '../diagnosis/incident-queries.ts
 import { messageAges } from '../diagnosis/message-ages.ts';
 import { sampleFailures } from '../diagnosis/sample-failures.ts';
 import { sampleWaits } from '../diagnosis/sample-waits.ts';
+import { topicIdCuts } from '../diagnosis/topic-id-cuts.ts';
 import { troubledGroups } from '../diagnosis/troubled-groups.ts';
 import {
   consumersOf,
@@ -63,6 +64,7 @@ const handlers: { readonly [T in PartitionQuery['type']]: QueryHandler<QueryOf<T
   failureSample: sampleFailures,
   waitSample: sampleWaits,
   suspects: suspectGroups,
+  topicIdCuts,
   incidents: storedIncidents,
   status: messageStatus,
   ends: awaitMessageEnds,

@@ -17,6 +17,10 @@ import type { FailureCause } from '../../../proto/shared/diagnosis/comparison/fa
 import { missingComparisonText } from '../../../proto/shared/diagnosis/comparison/missing-comparison.ts';
 import { failedCountText } from '../../../proto/shared/diagnosis/format-text.ts';
 import { messageCountOf, shortSentenceOf } from '../../../proto/shared/diagnosis/groups/verdict.ts';
+import {
+  adviseOnTopicDedup,
+  topicDedupFactsOf,
+} from '../../../proto/shared/diagnosis/topic-dedup-cause.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import type { AffectedGroup, BrokerCause, Reason } from '../../client/client.ts';
 
@@ -35,11 +39,15 @@ export const groupNameOf = ({ kind, name }: Pick<AffectedGroup, 'kind' | 'name'>
   ({ noun: kind === 'queue' ? 'queue' : 'sub', name }) as const satisfies NamedGroup;
 
 /**
- * The advice for a cause that lies in the broker. Undefined if it lies in its queues, whose
- * verdicts then advise.
+ * The advice for a cause that lies in the broker or in a topic. Undefined if it lies in its queues,
+ * whose verdicts then advise.
  */
-export const adviceOfBroker = ({ kind, facts }: BrokerCause): Advice | undefined =>
-  (nodeRowOf(kind) ?? clientRowOf(kind))?.advise(facts);
+export function adviceOfBroker({ kind, facts }: BrokerCause): Advice | undefined {
+  const ofTopic = topicDedupFactsOf({ kind, facts });
+  return ofTopic
+    ? adviseOnTopicDedup(ofTopic)
+    : (nodeRowOf(kind) ?? clientRowOf(kind))?.advise(facts);
+}
 
 /** Finds a cause in the verdict of one of its groups. Undefined if the verdict does not have it. */
 export function findCauseInGroup(

@@ -3,6 +3,7 @@
 import type { AdvisedKey } from '../../../proto/shared/diagnosis/cause-definition.ts';
 import { clientRowOf } from '../../../proto/shared/diagnosis/client-causes.ts';
 import { groupCount, groupKey } from '../../../proto/shared/diagnosis/incidents/affected-groups.ts';
+import { topicDedupFactsOf } from '../../../proto/shared/diagnosis/topic-dedup-cause.ts';
 import type { AffectedGroup, BrokerCause } from '../../client/client.ts';
 import { adviceOfBroker, groupNameOf } from '../../operations/diagnosis/add-findings-to-cause.ts';
 import { causesInGroup } from '../../operations/diagnosis/current-incidents.ts';
@@ -113,6 +114,9 @@ export function openIncidentAction(screen: Screen, { causes, group }: IncidentRo
   });
   if (kind === 'quota_full') {
     return open('see the quota', () => screen.show('users', String(facts.user)));
+  }
+  if (topicDedupFactsOf(cause)) {
+    return open('see the topic', () => showResource(screen, 'topic', String(facts.topic)));
   }
   if (facts.client !== undefined) {
     const name = `${facts.clientUser}/${facts.client}`;

@@ -332,7 +332,8 @@ export const warningRows = [
   deadLettersFillingRow,
   defineQueueCause({
     cause: 'dedup_full',
-    meaning: 'The partition has [forgotten dedup ids early](../unique-jobs.md#dedup-windows).',
+    meaning:
+      'The partition has [forgotten dedup ids early](../unique-jobs.md#dedup-windows). `chasqui why` also reports this for a topic, with the facts `topic`, `keptMs` and `mayChange`.',
     since: 'the last such id',
     find: ({ symptoms: { forgetsIds: cut } }) =>
       cut && { since: cut.since, facts: { partition: cut.partition, earlyMs: cut.earlyMs } },

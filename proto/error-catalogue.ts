@@ -108,7 +108,7 @@ export const errorCatalogue = {
   subscription_exists: kind(
     409,
     6,
-    'A subscription of this name exists already, with another filter or start.',
+    'A subscription of this name exists already, with other filters or another start.',
   ),
   schedule_exists: kind(409, 6, 'A schedule of this name exists already.'),
   seek_in_progress: kind(

@@ -1,6 +1,8 @@
 // Chooses what the audit log shows of a request. The request may be invalid, so its input can be
 // any value.
 
+import { limits } from '../../proto/limits.ts';
+
 /**
  * Text that is safe in a log: short, and without characters that steer a terminal, end a line or
  * are invisible.
@@ -11,6 +13,7 @@ const listedMax = 10;
 /** The forms in which the log can show a field. */
 const forms = {
   value: shownValueOrList,
+  wholeList: (value: unknown) => shownValueOrList(value, limits.subscriptionFiltersMax),
   changed: () => 'changed',
   origin: shownOrigin,
   omitted: () => undefined,
@@ -82,6 +85,7 @@ export const fieldForms: Readonly<Record<string, keyof typeof forms>> = {
   webhookHeaders: 'changed',
   webhookConcurrency: 'value',
   filter: 'value',
+  filters: 'wholeList',
   start: 'value',
   partitions: 'value',
   retentionMs: 'value',
@@ -161,11 +165,11 @@ function shownOrigin(url: unknown): unknown {
 }
 
 /** A value or a list, without long and nested values. */
-function shownValueOrList(value: unknown): unknown {
+function shownValueOrList(value: unknown, max = listedMax): unknown {
   if (!Array.isArray(value)) {
     return shownValue(value);
   }
-  return value.length > listedMax ? `${value.length} items` : value.map(shownValue);
+  return value.length > max ? `${value.length} items` : value.map(shownValue);
 }
 
 function shownValue(value: unknown): unknown {

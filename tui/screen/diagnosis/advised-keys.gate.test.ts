@@ -158,6 +158,7 @@ const cases: Record<AdviceKeyName, readonly Case[]> = {
     option('raises the limit per key', '--max-leased-per-key', '9', healthOf('key_at_limit')),
     option('raises the time to live', '--ttl', '9h', healthOf('expiring')),
     option('shortens the dedup window', '--dedup-window', '9s', healthOf('dedup_full')),
+    option('shortens the time of results', '--keep-results', '9s', healthOf('results_cut')),
     option('sets the URL again', '--webhook', 'https://a.example', healthOf('webhook_stopped')),
     option('sets the new URL', '--webhook', 'https://a.example', webhookDown('HTTP 308')),
     option('sets a rate', '--rate', '9/s', webhookDown('HTTP 429')),

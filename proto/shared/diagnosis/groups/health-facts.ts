@@ -91,13 +91,10 @@ export interface Symptoms extends LimitSymptoms {
   };
   /** Dedup ids were last forgotten at `since`, `earlyMs` before their window ended. */
   forgetsIds?: { readonly partition: number; readonly since: number; readonly earlyMs: number };
-  /** Kept ids last ended early at `since`, when the partition's history covered only `keptMs`. */
-  keptIdsCut?: {
-    readonly partition: number;
-    readonly since: number;
-    readonly keptMs: number;
-    readonly limit: 'historyBytes' | 'disk';
-  };
+  /** The early end of results in a queue with kept ids. */
+  keptIdsCut?: ResultsCutSymptom;
+  /** The early end of results in any other queue. */
+  resultsCut?: ResultsCutSymptom;
   /** The newest dead letter. */
   lastDead?: { readonly since: number; readonly error: string };
   /**
@@ -330,3 +327,16 @@ export function hasConsumers({
 
 export const isConsumed = (health: GroupHealth): boolean =>
   hasConsumers(health) || health.options.webhook !== undefined;
+
+/** Results last ended early at `since`, when they were only `keptMs` old. */
+export interface ResultsCutSymptom {
+  readonly partition: number;
+  readonly since: number;
+  readonly keptMs: number;
+  /** `historyBytes` ends only the ids that were acked below feature level 12. */
+  readonly limit: 'queueResults' | 'queueBytes' | 'partitionResults' | 'disk' | 'historyBytes';
+  /** The number of jobs that have lost their result at this limit. Absent if it is not known. */
+  readonly count?: number | undefined;
+  /** The other limits that have ended results recently, separated by spaces. */
+  readonly otherLimits?: string | undefined;
+}

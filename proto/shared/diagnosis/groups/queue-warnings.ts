@@ -22,6 +22,7 @@ import { changeLines } from './load-change-text.ts';
 import { expiringRow } from './lost-messages.ts';
 import { onHoldRow } from './on-hold-cause.ts';
 import { withPostponeOffer } from './postpone-advice.ts';
+import { keptIdsCutRow, resultsCutRow } from './results-cut-causes.ts';
 import { fallingBehindRow, waitsForNodeRow } from './throughput-causes.ts';
 import { adviseOnLongLease, adviseOnNoConsumers, freeSlotsOf } from './wait-advice.ts';
 
@@ -350,36 +351,6 @@ export const warningRows = [
     }),
     edge: 'in',
   }),
-  defineQueueCause({
-    cause: 'kept_ids_cut',
-    meaning:
-      'Within the last hour, [kept ids](../results.md#kept-ids) ended before the age limit of the history. `limit` is `historyBytes` or `disk`.',
-    since: 'the last such end',
-    find({ symptoms: { keptIdsCut } }) {
-      if (!keptIdsCut) {
-        return undefined;
-      }
-      const { since, ...facts } = keptIdsCut;
-      return { since, facts };
-    },
-    facts: { partition: 'public', keptMs: 'public', limit: 'public' },
-    sentence({ keptMs, limit }) {
-      const cause =
-        limit === 'disk' ? 'the disk was nearly full' : 'the history reached --history-bytes';
-      return `The ids of finished jobs were kept for only ${formatAge(keptMs)}, because ${cause}.`;
-    },
-    details: () => [
-      'A job that is sent again after that time runs twice. Other queues and topics may fill the same history.',
-    ],
-    title: 'History too short',
-    effect: 'forgettingIds',
-    advise: ({ facts: { limit }, own }) => ({
-      look: own('info'),
-      text:
-        limit === 'disk'
-          ? 'Free disk space.'
-          : 'Keep more history, as an admin: chasqui cluster settings --history-bytes SIZE.',
-    }),
-    edge: 'in',
-  }),
+  keptIdsCutRow,
+  resultsCutRow,
 ];

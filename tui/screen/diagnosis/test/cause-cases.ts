@@ -217,9 +217,15 @@ export const queueCases: Readonly<Record<string, QueueCase>> = {
   },
   kept_ids_cut: {
     health: {
-      symptoms: { keptIdsCut: { partition: 1, since, keptMs: 20_000, limit: 'historyBytes' } },
+      symptoms: { keptIdsCut: { partition: 1, since, keptMs: 20_000, limit: 'queueResults' } },
     },
-    says: 'The ids of finished jobs were kept for only 20s, because the history reached --history-bytes.',
+    says: 'The ids and results of finished jobs were kept for only 20s, because the queue had 1,000,000 results.',
+  },
+  results_cut: {
+    health: {
+      symptoms: { resultsCut: { partition: 1, since, keptMs: 20_000, limit: 'partitionResults' } },
+    },
+    says: 'Results were kept for only 20s, because the partition had 4,000,000 results.',
   },
   dedup_full: {
     health: { symptoms: { forgetsIds: { partition: 1, since, earlyMs: 60_000 } } },

@@ -415,12 +415,13 @@ export const topicOptions = {
 const { ttlMs, expiredTo, deadTtlMs, deadTo, maxLength, maxBytes, overflow } = groupOptions;
 const { retentionMs, retentionBytes } = changeableTopicOptions;
 
-/** The options whose change can delete messages that a queue or subscription holds. */
+/** The options whose change can delete the messages or results of a queue or subscription. */
 export const deletingGroupOptions = {
   ttlMs,
   expiredTo,
   deadTtlMs,
   deadTo,
+  keepResultsMs: groupOptions.keepResultsMs,
   maxLength,
   maxBytes,
   overflow,

@@ -1,11 +1,13 @@
 // Changes the options of queues, subscriptions and topics, and finds out which messages a change
-// deletes.
+// deletes. A shorter `keepResultsMs` counts all results that the queue keeps, not only those that go
+// at once: each of them would end before the time that was promised at its ack.
 
 import { TopicOptionsPatch } from '../../proto/http/topics.ts';
 import type { CountRange, UpdatePreview } from '../../proto/http/update-preview.ts';
 import type { IEntry } from '../../proto/log/protobuf-types.ts';
 import { deletingOptionsIn } from '../../proto/options.ts';
 import { formatCount } from '../../proto/shared/diagnosis/format-text.ts';
+import { sumOf } from '../../proto/shared/sum.ts';
 import type { Actor } from '../core/catalog/access/authorize.ts';
 import type { GroupRecord, TopicRecord } from '../core/catalog/catalog-record.ts';
 import { tighteningOf } from '../core/groups/detect-tighter-retention.ts';
@@ -61,7 +63,9 @@ export async function previewChange(
   const record = catalog.find(actor, 'alter', kind, name);
   const deleting = deletingOptionsIn(kind, patch) ?? {};
   const count =
-    record.kind === 'topic' ? topicCounter(record, deleting) : groupCounter(record, deleting);
+    record.kind === 'topic'
+      ? topicCounter(record, deleting)
+      : groupCounter(record, deleting, catalog.runtime.historyLimits.ms);
 
   const ports = catalog.ports.ofRecord(record);
   const parts = count ? await Promise.all(ports.map(count)).catch(ignoreRefusal) : [];
@@ -73,24 +77,35 @@ export async function previewChange(
 
   const messages = mergeRanges(parts.map((part) => part.messages));
   const deadLetters = mergeRanges(parts.map((part) => part.deadLetters));
-  const loss = { messages, deadLetters };
-  if (messages.atMost + deadLetters.atMost === 0) {
-    return loss;
-  }
-  return { ...loss, warning: `This change deletes ${lossText(loss)} of the ${kind} ${name}.` };
+  const results = sumOf(parts, (part) => part.results ?? 0);
+  const sentences = [
+    messages.atMost + deadLetters.atMost > 0 &&
+      `This change deletes ${lossText({ messages, deadLetters })} of the ${kind} ${name}.`,
+    results > 0 &&
+      `This change shortens how long the queue ${name} keeps ${resultsText(results)}. Those that are older than the new time are deleted at once.`,
+  ].filter(Boolean);
+  return {
+    messages,
+    deadLetters,
+    ...(results > 0 && { results }),
+    ...(sentences.length > 0 && { warning: sentences.join(' ') }),
+  };
 }
 
 /** Returns undefined if the new options delete no more than the old ones. */
 function groupCounter(
   { kind, id, options: before }: GroupRecord,
   patch: object,
+  historyMs: number,
 ): LossCounter | undefined {
   const { webhook: _secret, ...options } = toGroupOptions(kind, patch, 1, before);
   const { expiry, deadExpiry, size } = tighteningOf(before, options, kind === 'subscription');
-  if (!expiry && !deadExpiry && !size) {
+  const shortensResults =
+    (options.keepResultsMs ?? historyMs) < (before.keepResultsMs ?? historyMs);
+  if (!expiry && !deadExpiry && !size && !shortensResults) {
     return undefined;
   }
-  return (port) => port.query({ type: 'groupLoss', group: id, options });
+  return (port) => port.query({ type: 'groupLoss', group: id, options, shortensResults });
 }
 
 /** Like `groupCounter`, for the retention of a topic. */
@@ -110,13 +125,20 @@ function topicCounter(
 }
 
 /** A loss in words, such as `50 messages and 3 dead letters`. */
-function lossText({ messages, deadLetters }: UpdatePreview): string {
+function lossText({ messages, deadLetters, results }: UpdatePreview): string {
   if (messages === undefined || deadLetters === undefined) {
     return 'an unknown number of messages';
   }
-  const parts = [rangeText(messages, 'message'), rangeText(deadLetters, 'dead letter')];
+  const parts = [
+    rangeText(messages, 'message'),
+    rangeText(deadLetters, 'dead letter'),
+    results === undefined ? undefined : `${resultsText(results)} earlier`,
+  ];
   return parts.filter((part) => part !== undefined).join(' and ');
 }
+
+const resultsText = (count: number): string =>
+  count === 1 ? '1 result or kept id' : `${formatCount(count)} results or kept ids`;
 
 function rangeText({ atLeast, atMost }: CountRange, noun: string): string | undefined {
   if (atMost === 0) {

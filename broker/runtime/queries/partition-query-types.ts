@@ -199,8 +199,16 @@ export type PartitionQuery =
   | { readonly type: 'topicIdCuts' }
   /** Gets the stored incidents of a group, or of all groups. */
   | { readonly type: 'incidents'; readonly group?: number }
-  /** Counts the messages of a group that these options would delete. */
-  | { readonly type: 'groupLoss'; readonly group: number; readonly options: RetentionOptions }
+  /**
+   * Counts the messages of a group that these options would delete. With `shortensResults`, it also
+   * counts the queue's kept results.
+   */
+  | {
+      readonly type: 'groupLoss';
+      readonly group: number;
+      readonly options: RetentionOptions;
+      readonly shortensResults?: boolean;
+    }
   /** Counts the messages of a topic that this retention would delete. */
   | { readonly type: 'topicLoss'; readonly topic: number; readonly retention: HistoryLimits }
   /**
@@ -591,7 +599,12 @@ export interface PageOf<Row> {
 }
 
 /** The messages and dead letters that a change of options deletes. */
-export type DeletionCounts = Readonly<Record<'messages' | 'deadLetters', CountRange>>;
+export interface DeletionCounts {
+  readonly messages: CountRange;
+  readonly deadLetters: CountRange;
+  /** The kept results that would end earlier. */
+  readonly results?: number;
+}
 
 export interface QueryResults extends AddressQueryResults {
   /** The statistics of the requested groups that exist in this partition. */

@@ -31,8 +31,9 @@ export interface PlanOptions extends CallOptions {
    */
   readonly prune?: boolean | undefined;
   /**
-   * Also changes the options that delete stored messages, such as a shorter `ttlMs`. Otherwise they
-   * stay, and the result lists them in a change with the action `keep`.
+   * Also changes the options that delete stored messages or results, such as a shorter `ttlMs` or
+   * `keepResultsMs`. Otherwise they stay, and the result lists them in a change with the action
+   * `keep`.
    */
   readonly deleteMessages?: boolean | undefined;
   /**

@@ -14,6 +14,7 @@ export const deletingOptionSets: readonly (readonly string[])[] = [
   ['deadTtlMs', 'deadTo'],
   ['ttlMs', 'expiredTo'],
   ['maxLength', 'maxBytes', 'overflow'],
+  ['keepResultsMs'],
   ['retentionMs'],
   ['retentionBytes'],
 ];

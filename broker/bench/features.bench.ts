@@ -1,8 +1,9 @@
 import type { Feature, FeatureResult } from './features/feature.ts';
+import { keptResults } from './features/results.ts';
 import type { Benchmark, BenchResult, Scale } from './harness/benchmark.ts';
 import { short, whole } from './harness/report.ts';
 
-const measuredFeatures: readonly Feature[] = [];
+const measuredFeatures: readonly Feature[] = [keptResults];
 
 const headings = ['', 'size', 'without', 'with', 'with : without', 'whole : tenth'];
 

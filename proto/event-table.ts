@@ -140,7 +140,7 @@ export const eventTable = {
   disk_has_room: { level: 'info', text: 'The disk has space again: {freeMiB} MiB are free.' },
   history_trimmed_early: {
     level: 'info',
-    text: 'The history of partition {partition} goes back only {seconds} s, because {reason}. Older finished messages and their results are deleted early.',
+    text: 'The history of partition {partition} goes back only {seconds} s, because {reason}. Older finished messages are deleted early.',
   },
   quota_full: {
     level: 'warn',

@@ -115,7 +115,7 @@ export const nodeMetricTable = {
   },
   chasqui_history_early_trims_total: {
     type: 'counter',
-    help: 'Trims that deleted finished messages and results early, because the history or the disk was full.',
+    help: 'Trims that deleted finished messages early, because the history or the disk was full.',
   },
   chasqui_schedule_runs_sent_total: {
     type: 'counter',

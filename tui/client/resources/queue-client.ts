@@ -131,8 +131,8 @@ export class QueueClient<Input = unknown, Output = Input> extends GroupClient<Qu
 
   /**
    * Finds the newest job with a dedup id, with its state, progress and result. It finds an
-   * unfinished unique job at once, and any other job as far as the history reaches. Resolves to
-   * undefined if there is none that you may read.
+   * unfinished unique job and a job with a kept result or id at once, and any other job as far as
+   * the history reaches. Resolves to undefined if there is none that you may read.
    */
   async find<Result = unknown>(
     dedupId: string,

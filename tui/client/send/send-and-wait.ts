@@ -38,7 +38,7 @@ interface WaitCalls {
 
 /**
  * Sends messages, and waits for the end of each. A wait starts with its receipt, because the later
- * payloads of a long list may push the first results out of the history. `sendAll` must send each
+ * payloads of a long list may push the first ends out of the history. `sendAll` must send each
  * message with its argument.
  */
 export async function sendAndWait(

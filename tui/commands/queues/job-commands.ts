@@ -33,7 +33,7 @@ export const find = defineCommand({
   name: 'queue find',
   summary: 'Show the newest job with a dedup id',
   details:
-    'It finds an unfinished unique job at once, every dead letter, and any other job as far as the history reaches.',
+    'It finds an unfinished unique job at once, every dead letter, and every job whose result or id is kept. It finds other jobs as far as the history reaches.',
   arguments: jobArguments,
   options: {},
   examples: ['chasqui queue find reminders remind-42'],
@@ -44,7 +44,7 @@ export const find = defineCommand({
     if (job === undefined) {
       throw new CommandError(
         'message_not_found',
-        'The history has no job with this dedup id that you may read.',
+        'The queue has no job with this dedup id that you may read.',
       );
     }
     if (!(job.result instanceof Uint8Array)) {

@@ -14,7 +14,7 @@ export const jobRoutes = [
   route('GET /v1/queues/:name/job', 'findJob', {
     summary: 'Find the newest job with a dedup id',
     description:
-      'Finds an unfinished unique job at once, every dead letter, and any other job as far as the history reaches. The response has no `job` if there is none, or if the caller may not read its result.',
+      'Finds an unfinished unique job at once, every dead letter, and every job whose result or id is kept. It finds other jobs as far as the history reaches. The response has no `job` if there is none, or if the caller may not read its result.',
     permission: 'the sender of the job, or a user who may read the messages of its queue',
     querystring: schemas.JobQuery,
     responses: { 200: { description: 'The job, if there is one', schema: schemas.FoundJob } },

@@ -28,6 +28,9 @@ export const restrictedGroupsLevel = 12;
 /** The level from which every node accepts a cursor that says where its listing ends. */
 export const boundedCursorsLevel = 12;
 
+/** The level from which an ack lists its jobs, so that their results outlast the history. */
+export const keptResultsLevel = 12;
+
 interface LevelRule {
   readonly level: number;
   /** Returns a truthy value if the entry has a field of this level. */

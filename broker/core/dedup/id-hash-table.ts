@@ -23,6 +23,11 @@ export const hashOf = (text: string | null | undefined): TableRow => hashId(keys
 /** The three words of the id's hash in a row of an `IdHashTable`. */
 export const idIn = (row: TableRow): TableRow => row.slice(3, 6);
 
+/** The hash in a row that has no id. */
+export const noId: TableRow = [0, 0, 0];
+
+const hasId = (row: TableRow): boolean => row[3] !== 0 || row[4] !== 0 || row[5] !== 0;
+
 /** A table whose rows can be found by their first value, the key, or by the hash of a dedup id. */
 export class IdHashTable {
   readonly #rows: SortedTable;
@@ -37,7 +42,10 @@ export class IdHashTable {
 
     this.#rows.restore(blocks);
     const hashes = this.#rows.column(3);
-    const positions = new Uint32Array(this.count).map((_, index) => index);
+    const otherWords = [this.#rows.column(4), this.#rows.column(5)];
+    const positions = new Uint32Array(this.count)
+      .map((_, index) => index)
+      .filter((at) => hashes[at] !== 0 || otherWords.some((words) => words[at] !== 0));
     this.#byId.load(sortPositions(positions, hashes), hashes, this.#rows.column(0));
   }
 
@@ -45,8 +53,17 @@ export class IdHashTable {
     return this.#rows.count;
   }
 
+  /** Whether any row has an id. */
+  get hasIds(): boolean {
+    return this.#byId.count > 0;
+  }
+
   keys(): Float64Array {
-    return this.#rows.column(0);
+    return this.column(0);
+  }
+
+  column(at: number): Float64Array {
+    return this.#rows.column(at);
   }
 
   get memoryBytes(): number {
@@ -82,7 +99,15 @@ export class IdHashTable {
 
   add(row: TableRow): void {
     this.#rows.set(row);
-    this.#byId.set([row[3]!, row[0]!]);
+    if (hasId(row)) {
+      this.#byId.set([row[3]!, row[0]!]);
+    }
+  }
+
+  /** Removes the id of a row. Only its key finds it afterwards. */
+  removeId(row: TableRow): void {
+    this.#byId.remove([row[3]!, row[0]!]);
+    this.#rows.set(row.toSpliced(3, 3, ...noId));
   }
 
   remove(row: TableRow): void {

@@ -12,7 +12,6 @@ import {
   type IRedriven,
   type ITopicDefined,
   type ITrimmed,
-  Outcome,
   PartState,
   PurgeScope,
 } from '../../../proto/log/protobuf-types.ts';
@@ -28,6 +27,14 @@ import type { StateMachine, StatePart } from '../log/state-machine.ts';
 import { Inboxes } from '../mqtt/inboxes.ts';
 import { RetainedIndex } from '../mqtt/retained-index.ts';
 import { decodePostponeRule } from '../postpone/stored-postpone-rule.ts';
+import {
+  applyKeepingAck,
+  applyResultsDropped,
+  forgetAckedId,
+  freeKeptIds,
+  keepsJobs,
+} from '../results/apply-result-entries.ts';
+import { KeptResults } from '../results/kept-results.ts';
 import { scheduleOf } from '../schedules/schedule-record.ts';
 import { ScheduleTable } from '../schedules/schedule-table.ts';
 import { SubscriptionRoutes } from '../topics/subscription-routes.ts';
@@ -113,17 +120,18 @@ export class DataPartitionState implements StateMachine {
   readonly orderIndexes = new OrderIndexes(this.#dirty);
   readonly uniqueIds = new UniqueIdTables(this.#dirty);
   readonly keptIds = new KeptIds(this.#dirty);
+  readonly results = new KeptResults(this.garbage, this.#dirty);
   readonly stateTableBlocks = new StateTableBlocks(this.#dirty);
   readonly inboxes = new Inboxes(this.garbage, this.#dirty);
   readonly schedules = new ScheduleTable(this.#dirty);
   readonly incidents = new IncidentTable(this.garbage, this.#dirty);
 
   get retainedBytes(): number {
-    return retainedBytesOf(this.groups.values(), this.topics.values());
+    return retainedBytesOf(this.groups.values(), this.topics.values()) + this.results.bytes;
   }
 
   get retainedBytesMax(): number {
-    return retainedBytesMaxOf(this.groups.values(), this.topics.values());
+    return retainedBytesMaxOf(this.groups.values(), this.topics.values()) + this.results.bytes;
   }
 
   // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: one flat list of all kinds, the frequent ones first
@@ -162,6 +170,8 @@ export class DataPartitionState implements StateMachine {
       this.#trimTopic(entry.topicTrimmed, entry.timestamp ?? 0);
     } else if (entry.trimmed) {
       this.#trim(entry.trimmed, entry.timestamp ?? 0);
+    } else if (entry.resultsDropped) {
+      applyResultsDropped(this, entry.resultsDropped, entry.timestamp ?? 0);
     } else if (entry.dedupRule) {
       this.#applyDedupRule(entry.dedupRule, entry.timestamp ?? 0);
     } else if (entry.senderRule) {
@@ -190,11 +200,10 @@ export class DataPartitionState implements StateMachine {
     }
   }
 
-  #settle(offset: number, { settled, returned }: IEntry): void {
+  #settle(offset: number, { settled, returned, timestamp }: IEntry): void {
     const group = this.#group((settled ?? returned)!.group);
-    if (group.definition.keepAckedIds && group.uniqueJobIds && settled?.outcome === Outcome.ACKED) {
-      const freed = group.uniqueJobIds.freedBy(() => group.settle(settled, offset));
-      this.keptIds.keep(freed, settled, offset, this.trimmed);
+    if (settled && keepsJobs(group, settled)) {
+      applyKeepingAck(this, group, settled, { ackOffset: offset, ackedAt: timestamp ?? 0 });
     } else if (settled) {
       group.settle(settled, offset);
     } else {
@@ -220,7 +229,7 @@ export class DataPartitionState implements StateMachine {
     for (const job of redriven.jobs ?? []) {
       const { offset, size } = group.returned.get(job.offset ?? 0)!;
       this.uniqueIds.of(group).revive(offset, size, job);
-      this.keptIds.forget(group.id, job.dedupId ?? '');
+      forgetAckedId(this, group.id, job.dedupId ?? '');
     }
   }
 
@@ -272,7 +281,7 @@ export class DataPartitionState implements StateMachine {
    */
   isRetained(offset: number, stream: number, address?: string): boolean | undefined {
     if (stream === 0) {
-      return this.garbage.isReason(offset);
+      return this.garbage.isReason(offset) || this.results.holdsAck(offset);
     }
 
     const queue = this.groups.get(stream);
@@ -365,6 +374,7 @@ export class DataPartitionState implements StateMachine {
       orderBlocks: this.orderIndexes.created || null,
       uniqueBlocks: this.uniqueIds.created || null,
       keptBlocks: this.keptIds.created || null,
+      resultBlocks: this.results.created || null,
       qos0Rule: this.inboxes.qos0Rule || null,
     }).finish();
   }
@@ -393,6 +403,7 @@ export class DataPartitionState implements StateMachine {
     this.orderIndexes.created = state.orderBlocks;
     this.uniqueIds.created = state.uniqueBlocks;
     this.keptIds.created = state.keptBlocks;
+    this.results.created = state.resultBlocks;
     this.inboxes.qos0Rule = state.qos0Rule;
 
     const { blocks = [], others = [] } = Object.groupBy(parts, (one) =>
@@ -406,6 +417,7 @@ export class DataPartitionState implements StateMachine {
     this.orderIndexes.attach(this.groups);
     this.uniqueIds.attach(this.groups);
     this.keptIds.attach();
+    this.results.attach();
     this.packedIds?.attach();
   }
 
@@ -480,11 +492,11 @@ export class DataPartitionState implements StateMachine {
 
   /** Records a message's dedup id. Its queue has not accepted it yet. */
   #acceptId(offset: number, message: IMessage, timestamp: number): void {
+    forgetAckedId(this, message.stream ?? 0, message.dedupId!);
     const queue = this.groups.get(message.stream ?? 0);
     if (queue?.definition.dedupUntil) {
       const location = { offset, from: queue.nextMatchFrom, size: messageSize(message) };
       this.uniqueIds.of(queue).add(location, message);
-      this.keptIds.forget(queue.id, message.dedupId!);
     } else {
       this.recordDedupId(this.packedIds ?? this.dedup, offset, message, timestamp);
     }
@@ -584,7 +596,7 @@ export class DataPartitionState implements StateMachine {
       this.#subscriptions.redefine(known, definition, offset);
       this.#classify(known);
       if (!definition.keepAckedIds) {
-        this.keptIds.clear(known.id);
+        freeKeptIds(this, known, offset);
       }
     } else {
       const group = new DeliveryGroup(definition, this.#observerOf(definition));

@@ -16,6 +16,7 @@ import type { UniqueJobIds } from '../dedup/unique-job-ids.ts';
 import type { MessageEndObserver } from '../log/prunable-entries.ts';
 import { EndedIntervals, IntervalSet } from '../packed/interval-set.ts';
 import { asEarlierRule, noRules, type PostponeRule } from '../postpone/stored-postpone-rule.ts';
+import { noResultCuts } from '../results/result-cuts.ts';
 import type { ExpiringMessage } from './expiry-set.ts';
 import type { GroupDefinition } from './group-definition.ts';
 import { GroupStateTables } from './group-state-tables.ts';
@@ -149,6 +150,10 @@ export class DeliveryGroup {
   uniqueJobIds: UniqueJobIds | undefined;
   /** The latest trim that ended kept ids of this queue early. */
   keptIdsCut: KeptIdsCut | undefined;
+  /** The latest early removals of this queue's results, for each limit. */
+  resultCuts = noResultCuts;
+  /** The kept results of acks below this offset keep no id, because `keepAckedIds` was off. */
+  keptIdsFrom = 0;
   readonly settled: IntervalSet;
   readonly #sets: GroupStateTables;
   readonly #observer: MessageEndObserver;

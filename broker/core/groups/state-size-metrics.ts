@@ -12,8 +12,8 @@ export interface StateSize {
   /** Producers, idempotency keys and dedup ids that are remembered to detect duplicates. */
   senders: number;
   /**
-   * Bytes of the typed arrays that track offset ranges, expiry times, senders, dedup ids and
-   * state rows.
+   * Bytes of the typed arrays that track offset ranges, expiry times, senders, dedup ids, kept
+   * results and state rows.
    */
   packedBytes: number;
 }
@@ -32,17 +32,19 @@ type MeasuredState = {
   readonly dedup: { readonly size: number };
   readonly packedIds: { readonly size: number; readonly memoryBytes: number } | undefined;
   readonly keptIds: { readonly count: number; readonly memoryBytes: number };
+  readonly results: { readonly memoryBytes: number };
   readonly groups: ReadonlyMap<number, { addSize(size: StateSize): void }>;
 };
 
 /** Adds the memory use of one partition's state to `size`. Visits every group. */
 export function addStateSize(
   size: StateSize,
-  { groups, senders, dedup, packedIds, keptIds }: MeasuredState,
+  { groups, senders, dedup, packedIds, keptIds, results }: MeasuredState,
 ): void {
   size.groups += groups.size;
   size.senders += senders.size + (packedIds ?? dedup).size + keptIds.count;
   size.packedBytes += senders.packedBytes + (packedIds?.memoryBytes ?? 0) + keptIds.memoryBytes;
+  size.packedBytes += results.memoryBytes;
   for (const group of groups.values()) {
     group.addSize(size);
   }

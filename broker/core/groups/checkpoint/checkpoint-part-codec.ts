@@ -20,6 +20,7 @@ interface Parts {
   readonly orderIndexes: CheckpointBlocks;
   readonly uniqueIds: CheckpointBlocks;
   readonly keptIds: CheckpointBlocks;
+  readonly results: CheckpointBlocks;
   readonly stateTableBlocks: StateTableBlocks;
   readonly packedIds: PackedDedupIds | undefined;
 }
@@ -64,6 +65,10 @@ export function encodePart(
   if (keptIds !== undefined) {
     return PartState.encode({ keptIds }).finish();
   }
+  const results = parts.results.encode(id);
+  if (results !== undefined) {
+    return PartState.encode({ results }).finish();
+  }
   const dedup = parts.packedIds?.parts.get(id)?.encode();
   if (dedup !== undefined) {
     return PartState.encode({ dedup }).finish();
@@ -78,7 +83,7 @@ export function restoreTablePart(
   id: number,
   part: ReturnType<typeof PartState.decode>,
 ): boolean {
-  const { retained, inbox, order, schedule, dedup, uniqueIds, keptIds, exceptions } = part;
+  const { retained, inbox, order, schedule, dedup, uniqueIds, keptIds, results, exceptions } = part;
   if (inbox) {
     parts.inboxes.restore(id, inbox);
   } else if (retained) {
@@ -91,6 +96,8 @@ export function restoreTablePart(
     parts.uniqueIds.restore(id, uniqueIds);
   } else if (keptIds) {
     parts.keptIds.restore(id, keptIds);
+  } else if (results) {
+    parts.results.restore(id, results);
   } else if (exceptions?.length) {
     parts.stateTableBlocks.restore(id, exceptions);
   } else if (dedup?.length) {
@@ -113,6 +120,7 @@ export function hashParts(parts: Parts, headerHash: number): number {
     ...parts.orderIndexes.parts.keys(),
     ...parts.uniqueIds.parts.keys(),
     ...parts.keptIds.parts.keys(),
+    ...parts.results.parts.keys(),
     ...(parts.packedIds?.parts.keys() ?? []),
   ].sort((a, b) => a - b)) {
     const state = encodePart(parts, id, 0, true)!;

@@ -3,6 +3,7 @@ import { keptIdsCutOf } from '../../dedup/acked-ids.ts';
 import type { MessageEndObserver } from '../../log/prunable-entries.ts';
 import { EndedIntervals, IntervalSet } from '../../packed/interval-set.ts';
 import { decodePostponeRule, encodePostponeRule } from '../../postpone/stored-postpone-rule.ts';
+import { decodeResultsCut } from '../../results/result-cuts.ts';
 import { DeliveryGroup, type Seek } from '../delivery-group.ts';
 import { decodeDefinition, encodeDefinition, type GroupDefinition } from '../group-definition.ts';
 import { GroupStateTables, type StateTableKind, stateTableKinds } from '../group-state-tables.ts';
@@ -51,6 +52,8 @@ export function encodeGroupState(
     postponeRule: group.postponeRule ? encodePostponeRule(group.postponeRule) : null,
     earlierRules: group.earlierRules.map(encodePostponeRule),
     keptIdsCut: group.keptIdsCut ?? null,
+    resultCuts: [...group.resultCuts],
+    keptIdsFrom: group.keptIdsFrom || null,
     sealDefinedAt: group.seal?.definedAt ?? null,
     sealedAt: group.seal?.at ?? null,
   }).finish();
@@ -81,6 +84,10 @@ export function decodeGroupState(
   if (state.keptIdsCut) {
     group.keptIdsCut = keptIdsCutOf(state.keptIdsCut);
   }
+  if (state.resultCuts.length > 0) {
+    group.resultCuts = state.resultCuts.map(decodeResultsCut);
+  }
+  group.keptIdsFrom = state.keptIdsFrom;
   group.miscountedAt = state.miscountedAt;
   if (state.takenBack.length > 0) {
     group.takeBackOutcome = state.takenBack;

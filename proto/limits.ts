@@ -56,6 +56,8 @@ export const limits = {
   subscriptionFiltersMax: 100,
   /** The removed filters whose messages a subscription to a private topic may still hold. */
   formerFiltersMax: 1_000,
+  /** The removed filters for which a partition knows when its subscription had them. */
+  filterPeriodsMax: 200,
   contentTypeLengthMax: 128,
   idempotencyKeyLengthMax: 128,
   producerIdLengthMax: 64,

@@ -19,6 +19,7 @@ import { failureSymptoms, hasRecentFailures, loadErrors } from './failure-sympto
 import { limitSymptoms, loadKeys } from './limit-symptoms.ts';
 import { healthReadsMax, isOldestMoved, loadOldest } from './oldest-message-cache.ts';
 import { postponedWaitSymptom } from './postponed-wait-symptom.ts';
+import { resultsCutSymptom } from './results-cut-symptom.ts';
 import { loadWaits, timingSymptoms } from './timing-symptoms.ts';
 
 /**
@@ -44,7 +45,7 @@ export function isPlainlyHealthy(source: QuerySource, group: DeliveryGroup): boo
   if (group.postponeRule !== undefined || hasRecentFailures(source, group)) {
     return false;
   }
-  if (log.state.packedIds?.cuts.has(group.id) || keptIdsSymptom(source, group)) {
+  if (log.state.packedIds?.cuts.has(group.id) || resultsCutSymptom(source, group)) {
     return false;
   }
   const lackSince = leader?.activity.lacksReplicasSince ?? leader?.activity.diskFullSince;
@@ -106,7 +107,7 @@ export function symptomsOf(source: QuerySource, group: DeliveryGroup): Symptoms 
     cancelledSymptom(source, group),
     postponedWaitSymptom(source, group),
     lossSymptom(source, group),
-    keptIdsSymptom(source, group),
+    resultsCutSymptom(source, group),
     leaseTrendSymptom(source, group),
   );
   if (lease) {
@@ -138,20 +139,6 @@ function lossSymptom({ leader, now }: QuerySource, group: DeliveryGroup): Sympto
     // A leased message may be past its time, and does not expire.
     ...(expiresAt > now && Number.isFinite(expiresAt) && { nextExpiry: { since: expiresAt } }),
   };
-}
-
-/** An early end of kept ids is reported for this long. */
-const keptIdsCutMs = 3_600_000;
-
-function keptIdsSymptom(
-  { partition, now }: QuerySource,
-  { keptIdsCut: cut, definition }: DeliveryGroup,
-): Symptoms | undefined {
-  if (!cut || !definition.keepAckedIds || now - cut.at >= keptIdsCutMs) {
-    return undefined;
-  }
-  const limit = cut.isLowOnSpace ? 'disk' : 'historyBytes';
-  return { keptIdsCut: { partition, since: cut.at, keptMs: cut.keptMs, limit } };
 }
 
 function oldestLeaseSymptom({ leader, partition }: QuerySource, lease: Lease): Symptoms {

@@ -55,6 +55,7 @@ export const quotaNames = Object.keys(quotaOptions) as QuotaName[];
 export const storedKinds = {
   messages: { words: 'the backlog', wayOut: 'Ack, purge or delete messages' },
   dead: { words: 'the dead letters', wayOut: 'Redrive or purge them' },
+  results: { words: 'the results', wayOut: 'A purge does not free them. Lower its --keep-results' },
   retention: {
     words: 'the retention',
     wayOut: 'Acks do not free it. Lower its --retention or --retention-bytes',

@@ -78,7 +78,7 @@ export const nodeMetricTable = {
   },
   chasqui_quotas_full: {
     type: 'gauge',
-    help: 'Users with a full byte quota, by its largest part: messages, dead, retention, retained or sessions. Each node counts the whole cluster.',
+    help: 'Users with a full byte quota, by its largest part: messages, dead, results, retention, retained or sessions. Each node counts the whole cluster.',
     labels: ['stored'],
     needsToken: true,
   },

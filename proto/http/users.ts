@@ -49,7 +49,7 @@ const used = exactObject(optionInputs(quotaOptions), {
 });
 const filledBy = Type.Array(
   exactObject({
-    stored: oneOf(['messages', 'dead', 'retention', 'retained', 'sessions']),
+    stored: oneOf(['messages', 'dead', 'results', 'retention', 'retained', 'sessions']),
     bytes: Type.Integer(),
     kind: oneOf(['queue', 'subscription', 'topic', 'session']),
     name: Type.String({

@@ -95,6 +95,28 @@ test('a full quota refuses sends to its owner only, and an ack frees capacity', 
     );
   }));
 
+test('results fill a quota only while their queue has keepResultsMs', () =>
+  withTeams(async (teams) => {
+    const { ana } = teams;
+    const keepResults = (keepResultsMs: number) =>
+      ana('PATCH', '/v1/queues/jobs', { json: { keepResultsMs } });
+    await teams.limit({ maxBytes: 5_000 });
+    await teams.send('queues/jobs');
+    const [{ lease }] = (await ana('POST', '/v1/queues/jobs/receive', { json: {} })).body.messages;
+    const ackWithResult = [{ lease, result: 'x'.repeat(6_000) }];
+    await ana('POST', '/v1/queues/jobs/settle', { json: { ackWithResult } });
+    assert.is((await teams.used()).maxBytes, 0);
+
+    await keepResults(86_400_000);
+    await teams.until('the results count', async () => (await teams.used()).maxBytes > 6_000);
+    const messages = [{ queue: 'jobs', ...message }];
+    const [{ error }] = (await ana('POST', '/v1/messages', { json: { messages } })).body.results;
+    assert.match(error.detail, /the results of the queue jobs.*Lower its --keep-results/);
+
+    await keepResults(-1);
+    await teams.until('they no longer count', async () => (await teams.used()).maxBytes === 0);
+  }));
+
 test('the retry of a stored message gets its receipt at a full quota', () =>
   withTeams(async (teams) => {
     const retried = [

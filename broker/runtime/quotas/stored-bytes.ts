@@ -41,10 +41,11 @@ const knownSizes = new WeakMap<IRetainedBlock, KnownSizes>();
  * and subscriptions that are empty.
  */
 export async function storedBytes(source: QuerySource): Promise<StoredPart[]> {
-  const { topics, inboxes } = source.log.state;
+  const { groups, results, topics, inboxes } = source.log.state;
   const parts: Record<StoredKind, Map<Payer, StoredPart>> = {
     messages: new Map(),
     dead: new Map(),
+    results: new Map(),
     retention: new Map(),
     retained: new Map(),
     sessions: new Map(),
@@ -67,6 +68,13 @@ export async function storedBytes(source: QuerySource): Promise<StoredPart[]> {
     add(definition, 'messages', liveBytes, live);
     if (dead.count > 0) {
       add(definition, 'dead', dead.bytes, dead.count);
+    }
+  }
+  for (const [id, { bytes }] of results.queues) {
+    // Results count only if the owner has chosen their time. An upgrade must not fill a quota.
+    const definition = groups.get(id)?.definition;
+    if (definition?.keepResultsMs !== undefined) {
+      add(definition, 'results', bytes, 0);
     }
   }
   for (const { definition, kept, keptBytes } of topics.values()) {

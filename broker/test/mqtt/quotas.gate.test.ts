@@ -183,7 +183,7 @@ test('a metric counts the full quotas by what fills them', () =>
     const page = await node.metrics();
     assert.match(
       page,
-      /chasqui_quotas_full{stored="dead"} 0\nchasqui_quotas_full{stored="retention"} 1\n/,
+      /chasqui_quotas_full{stored="results"} 0\nchasqui_quotas_full{stored="retention"} 1\n/,
     );
   }));
 

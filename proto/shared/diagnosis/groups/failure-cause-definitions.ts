@@ -225,9 +225,12 @@ export const failureRows = [
         : `The quotas of all members are full, so the group has dropped its ${dropped} oldest messages.`,
     effect: 'overQuota',
     heading: ({ user }) => ({ title: `The quota of ${user} is full`, names: { user } }),
-    advise: ({ facts: { user } }) => ({
+    advise: ({ facts: { user, stored } }) => ({
       look: ['user', 'info', user],
-      text: 'Consume or purge the messages that fill the quota, or raise it.',
+      text:
+        stored === 'results'
+          ? 'Lower the --keep-results of the queue that fills the quota, or raise the quota.'
+          : 'Consume or purge the messages that fill the quota, or raise it.',
     }),
   }),
   deadLettersFullRow,

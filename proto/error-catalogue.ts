@@ -164,7 +164,7 @@ export const errorCatalogue = {
   result_gone: kind(
     410,
     4,
-    'The message is finished, and its outcome and result are too old for the history.',
+    'The message is finished, and its outcome and result are no longer kept. The queue option keepResultsMs keeps results longer.',
   ),
   result_too_large: kind(
     413,

@@ -127,6 +127,51 @@ test('a change that deletes messages makes an event, and why counts them for an 
     assert.is(await lost(), undefined);
   }));
 
+/** Creates `q` with two results. */
+async function createResults(rig: RuntimeRig, options: GroupPatch = {}): Promise<void> {
+  await rig.router.createQueue(ann, 'q', options);
+  await send(rig, 2);
+  const result = { payload: new Uint8Array(1), contentType: 'text/plain' };
+  const ackWithResult = (await lease(rig, 2)).map((one) => ({ lease: one.lease, result }));
+  const others = { ack: [], nack: [], reject: [], extend: [], release: [] };
+  await rig.router.queues.settle(ann, 'q', { ...others, ackWithResult });
+}
+
+test('a shorter time of results warns, also by setting or removing the option', () =>
+  withRuntime(async (rig) => {
+    const { router } = rig;
+    const resultsLostBy = async (keepResultsMs: number) =>
+      (await router.previewChange(ann, { kind: 'queue', name: 'q', patch: { keepResultsMs } }))
+        .results;
+    await createResults(rig);
+    assert.is(await resultsLostBy(30 * minute), 2);
+    assert.is(await resultsLostBy(hour), undefined);
+    assert.is(await resultsLostBy(-1), undefined);
+
+    await router.updateQueue(ann, 'q', { keepResultsMs: 48 * hour });
+    assert.is(await resultsLostBy(47 * hour), 2);
+    assert.is(await resultsLostBy(49 * hour), undefined);
+    assert.match(await lossOf(rig, { keepResultsMs: -1 }), 'the queue q keeps 2 results');
+    assert.equal(await eventsOf(rig), []);
+
+    await router.updateQueue(ann, 'q', { keepResultsMs: 30 * minute });
+    assert.is(await resultsLostBy(-1), undefined);
+    assert.equal(await eventsOf(rig), [
+      'ann set keepResultsMs of the queue q. That deletes 2 results or kept ids earlier.',
+    ]);
+  }));
+
+test('only a user who may purge can shorten the time of results, and 0 is no time', () =>
+  withRuntime(async (rig) => {
+    const { router } = rig;
+    await createResults(rig, { shared: true });
+    assert.is(await refusalOf(router.updateQueue(ben, 'q', { keepResultsMs: 1_000 })), 'forbidden');
+    assert.is(
+      await refusalOf(router.updateQueue(ann, 'q', { keepResultsMs: 0 })),
+      'invalid_request',
+    );
+  }));
+
 test("a topic's shorter retention and a subscription's lower limit make events", () =>
   withRuntime(async (rig) => {
     const { topics, subscriptions } = rig.router;

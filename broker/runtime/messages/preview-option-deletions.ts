@@ -50,7 +50,7 @@ export function countTopicDeletions(
 
 export async function countGroupDeletions(
   source: QuerySource,
-  { group: id, options }: QueryOf<'groupLoss'>,
+  { group: id, options, shortensResults }: QueryOf<'groupLoss'>,
 ): Promise<QueryResults['groupLoss']> {
   const group = groupIn(source, id);
   const { expiry, deadExpiry, size } = tighteningOf(
@@ -63,7 +63,8 @@ export async function countGroupDeletions(
   const expired = expiry ? await countExpiring(source, group, options) : none;
   const dropped = size ? await countExcess(source, group, options) : none;
   const deadLetters = deadExpiry ? await countOldDead(source, group, options) : none;
-  return { messages: largestOf([expired, dropped]), deadLetters };
+  const results = (shortensResults && source.log.state.results.queues.get(id)?.count) || 0;
+  return { messages: largestOf([expired, dropped]), deadLetters, results };
 }
 
 /**

@@ -74,6 +74,25 @@ test('without consent, apply keeps the options that would delete messages, and m
     assert.equal(await definitions.plan(file), []);
   }));
 
+test('a file that omits keepResultsMs keeps it while the queue has results, and an export has it', () =>
+  withNodeAndClient(async (client) => {
+    const { definitions, queues } = client;
+    const wanted = ['done', 'idle'].map((name) => ({ name, keepResultsMs: 172_800_000 }));
+    await definitions.apply({ queues: wanted });
+    await client.queue('done').send({ payload: 1 });
+    await (await client.queue('done').receiveBatch())[0]!.ack({ result: 2 });
+    assert.equal((await definitions.export()).queues, wanted);
+
+    const file = { queues: [{ name: 'done' }, { name: 'idle' }] };
+    assert.equal(lines(await definitions.apply(file, { onWarning() {} })), [
+      'keep done keepResultsMs',
+      'update idle keepResultsMs',
+    ]);
+    await definitions.apply(file, { deleteMessages: true, onWarning() {} });
+    assert.is((await queues.info('done')).options.keepResultsMs, undefined);
+    assert.equal(await definitions.plan(file), []);
+  }));
+
 test('apply changes nothing if it cannot find out whether messages would be deleted', () =>
   withNodeAndClient(async ({ definitions, queues }) => {
     await queues.create({ name: 'q' });

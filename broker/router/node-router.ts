@@ -25,6 +25,7 @@ import { ClusterFeeds } from './feed/cluster-feeds.ts';
 import type { FeedQuery, FeedView, LatestQuery } from './feed/feed-types.ts';
 import { pollFeed } from './feed/poll-local-partitions.ts';
 import { moveDeadLetters } from './groups/dead-letter-mover.ts';
+import { FormerFilterCleaner } from './groups/former-filter-cleaner.ts';
 import { GroupDefinitionLookup } from './groups/group-definition-lookup.ts';
 import { GroupMessageService, optionsUpdate } from './groups/group-message-service.ts';
 import { type GroupPatch, toGroupOptions, withCheckedTargets } from './groups/group-options.ts';
@@ -98,6 +99,7 @@ export class NodeRouter implements Router {
   readonly contact: Router['contact'];
   readonly quotas: UserQuotas;
   readonly examiner: IncidentExaminer;
+  readonly formerFilters: FormerFilterCleaner;
 
   /**
    * Creates the node's request router. `storageKind` is the store's URL scheme, shown in the
@@ -139,6 +141,7 @@ export class NodeRouter implements Router {
     );
     this.quotas = new UserQuotas(this.#catalog, this.clients, this.shareGroupLifecycle);
     this.examiner = new IncidentExaminer(this.#catalog);
+    this.formerFilters = new FormerFilterCleaner(this.#catalog);
     runtime.addHooks({
       handleFeed: ({ actor, query }, signal) => pollFeed(this.#catalog, actor, query, signal),
       handleClients: (question) => this.clients.respond(question),
@@ -148,6 +151,7 @@ export class NodeRouter implements Router {
         this.programs.tick();
       },
       tickQuotas: () => this.quotas.tick(),
+      tickFormerFilters: () => this.formerFilters.tick(),
       tickIncidents: () => this.examiner.tick(),
       moveDeadLetters: (runner) => moveDeadLetters(this.#catalog, runner),
     });

@@ -18,6 +18,8 @@ export interface NodeHooks {
   tickSessions?(): void;
   /** Counts the stored bytes for quotas. It is called at each tick while the node serves. */
   tickQuotas?(): void;
+  /** Forgets the former filters of subscriptions. It is called at each tick while the node serves. */
+  tickFormerFilters?(): void;
   /** Finds and examines incidents. It is called at each tick while the node serves. */
   tickIncidents?(): void;
   /**

@@ -572,6 +572,7 @@ export class NodeRuntime {
     this.feeds.tick();
     this.hooks.tickSessions?.();
     this.hooks.tickQuotas?.();
+    this.hooks.tickFormerFilters?.();
     this.hooks.tickIncidents?.();
     for (const runner of this.#hosted.data) {
       if (runner.isServing) {

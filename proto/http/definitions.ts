@@ -17,7 +17,10 @@ const defined = {
 
 export const DefinedGroup = component('DefinedGroup', {
   ...defined,
-  filter: optionalString({ description: 'Only a subscription has one' }),
+  filter: optionalString({ description: 'The first of `filters`' }),
+  filters: Type.Optional(
+    Type.Array(Type.String(), { description: 'Only a subscription has them' }),
+  ),
   options: exactObject(optionOutputs(groupOptions)),
 });
 export type DefinedGroup = Static<typeof DefinedGroup>;

@@ -28,7 +28,7 @@ const Receiver = exactObject({
     description: 'The name of the subscription, or `user/client` of the MQTT client',
   }),
   filter: Type.String({
-    description: "The subscription's filter, or the client's filter that comes closest",
+    description: 'Its filter that matches, or else the one that comes closest',
   }),
   gets: Type.Boolean({ description: 'Whether it gets the message, if the message is accepted' }),
   cause: Type.String({

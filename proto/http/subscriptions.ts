@@ -6,6 +6,7 @@ import {
   component,
   exactObject,
   Instant,
+  optionalString,
   optionInputs,
   optionOutputs,
   PartialPagePosition,
@@ -31,27 +32,38 @@ export const SubscriptionStart = Type.Union(
 );
 export type SubscriptionStart = Static<typeof SubscriptionStart>;
 
-export const PutSubscription = component('PutSubscription', {
-  filter: Type.String({
-    minLength: 1,
-    maxLength: limits.addressBytesMax,
+const filterLength = { minLength: 1, maxLength: limits.addressBytesMax };
+const filterInputs = {
+  filter: optionalString({
+    ...filterLength,
     description:
-      'Levels between slashes, with wildcards. `*` or `+`: exactly one level, `#`: any number of them. Never changes',
+      'The only filter: levels between slashes, with wildcards. `*` or `+`: exactly one level, `#`: any number of them. Beside `filters`, it must be one of them',
   }),
+  filters: Type.Optional(
+    Type.Array(Type.String(filterLength), {
+      minItems: 1,
+      description: `All filters, at most ${limits.subscriptionFiltersMax}. Several must begin with the same topic's name. A message that matches several is delivered once`,
+    }),
+  ),
+};
+
+export const PutSubscription = component('PutSubscription', {
+  ...filterInputs,
   start: Type.Optional(SubscriptionStart),
   ...optionInputs(groupOptions),
 });
 export type PutSubscription = Static<typeof PutSubscription>;
-export const SubscriptionOptionsPatch = component(
-  'SubscriptionOptionsPatch',
-  optionInputs(groupOptions),
-);
+export const SubscriptionOptionsPatch = component('SubscriptionOptionsPatch', {
+  ...filterInputs,
+  ...optionInputs(groupOptions),
+});
 export type SubscriptionOptionsPatch = Static<typeof SubscriptionOptionsPatch>;
 
 export const Subscription = component('Subscription', {
   ...groupFields,
   options: exactObject(optionOutputs(groupOptions)),
-  filter: Type.String(),
+  filter: Type.String({ description: 'The first of `filters`' }),
+  filters: Type.Array(Type.String()),
   start: SubscriptionStart,
   filling: Type.Boolean(),
   seeking: Type.Boolean({ description: 'A seek is still running' }),

@@ -53,6 +53,7 @@ const levelRules: readonly LevelRule[] = [
   ...rulesOfOptions(groupOptions, 'groupDefined'),
   ...rulesOfOptions(topicOptions, 'topicDefined'),
   { level: restrictedGroupsLevel, applies: (entry) => entry.groupDefined?.options?.restricted },
+  { level: 12, applies: (entry) => entry.groupDefined?.filters?.length },
 ];
 
 /**

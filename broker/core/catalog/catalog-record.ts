@@ -16,8 +16,12 @@ import { type AccessGrant, isPermission } from './access/authorize.ts';
 export interface GroupRecord extends DefinitionIdentity {
   readonly kind: 'queue' | 'subscription';
   readonly options: GroupOptions;
-  /** A subscription's filter in canonical form. Empty for a queue. */
+  /** A subscription's first filter in canonical form. Empty for a queue. */
   readonly filter: string;
+  /** All filters, if there are several. They begin with the same topic's name. */
+  readonly filters?: string[];
+  /** The removed filters whose messages the backlog may hold. They still count for permissions. */
+  readonly formerFilters?: string[];
   /** The start position of a subscription that also gets messages from before its creation. */
   readonly start: SubscriptionStart | undefined;
   /** The user who is charged for a `$share` group. */
@@ -221,10 +225,29 @@ export function groupRecordOf(
     ...identityOf(definition, id, catalogOffset),
     options: decodeGroupOptions(definition.options),
     filter,
+    ...((definition.filters?.length ?? 0) > 1 && { filters: definition.filters! }),
+    ...(definition.formerFilters?.length && { formerFilters: definition.formerFilters }),
     start: startOf(definition.start),
     ...(definition.maker && { maker: definition.maker }),
     ...(definition.routes?.length && { routes: definition.routes }),
   };
+}
+
+/**
+ * A group's record after an entry that changes it. An entry without a maker, routes or filters keeps
+ * the earlier ones. An entry with filters replaces the former filters too.
+ */
+export function changedGroup(
+  before: GroupRecord,
+  definition: Definition<'groupDefined'>,
+  catalogOffset: number,
+): GroupRecord {
+  const given = groupRecordOf(definition, before.id, catalogOffset);
+  const { filters: _filters, formerFilters: _former, ...unfiltered } = before;
+  const merged = definition.filters?.length
+    ? { ...unfiltered, ...given }
+    : { ...before, ...given, filter: before.filter };
+  return { ...merged, owner: before.owner, createdAt: before.createdAt, start: before.start };
 }
 
 function startOf(start: Definition<'groupDefined'>['start']): SubscriptionStart | undefined {

@@ -9,6 +9,7 @@ import { scheduleOf } from '../schedules/schedule-record.ts';
 import { CatalogContents, type RemovableRecord } from './catalog-contents.ts';
 import {
   type CatalogRecord,
+  changedGroup,
   checkpointKeyOf,
   type DefinitionRecord,
   decodeRecord,
@@ -206,9 +207,7 @@ export class CatalogState extends CatalogContents implements StateMachine {
         this.#define(group);
       }
     } else if (existing?.id === group.id && hasExpectedVersion(existing, definition)) {
-      const { owner, createdAt, filter, start } = existing;
-      // An entry without a maker or routes keeps the earlier ones.
-      this.#define({ ...existing, ...group, owner, createdAt, filter, start });
+      this.#define(changedGroup(existing, definition, offset));
     }
   }
 

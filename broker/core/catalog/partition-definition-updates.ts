@@ -215,12 +215,13 @@ function definitionOf(record: Record, partition: number): DefinitionChange {
     return { type: 'defineTopic', definition };
   }
   const fill = record.start && backfillStartOf(record.start, partition);
-  const { filter, routes } = record;
+  const { filter, filters, routes } = record;
   const definition: GroupDefinition = {
     ...common,
     ...record.options,
     filter,
     fill,
+    ...(filters && { filters }),
     ...(routes && { routes }),
   };
   return { type: 'define', definition };

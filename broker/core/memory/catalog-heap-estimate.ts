@@ -5,7 +5,9 @@ import type { IEntry } from '../../../proto/log/protobuf-types.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import {
   type CatalogRecord,
+  changedGroup,
   type DefinitionRecord,
+  type GroupRecord,
   groupRecordOf,
   payerOf,
   type TopicRecord,
@@ -59,6 +61,9 @@ export function sessionBytes(
   );
 }
 
+const filterListBytes = ({ filters = [], formerFilters = [] }: GroupRecord) =>
+  sumOf([...filters, ...formerFilters], (filter) => 40 + 2 * filter.length);
+
 const addFilter = (sum: number, filter: string) => sum + filterBytes(filter);
 
 /**
@@ -89,8 +94,9 @@ export function memoryChargeOf(
   const each =
     record.kind === 'topic'
       ? sizes.topic
-      : (record.routes ?? [record.filter]).reduce(addFilter, sizes.group);
-  return [payerOf(record), sizes.record + 2 * texts + partitionIds * (each + 2 * texts)];
+      : (record.routes ?? record.filters ?? [record.filter]).reduce(addFilter, sizes.group);
+  const lists = record.kind === 'topic' ? 0 : filterListBytes(record);
+  return [payerOf(record), sizes.record + lists + 2 * texts + partitionIds * (each + 2 * texts)];
 }
 
 /** The user for whom an entry creates or changes a definition, and the bytes that it adds. */
@@ -109,9 +115,9 @@ export function memoryGrowthOf(catalog: Catalog, entry: IEntry): [user: string, 
   if (known === undefined) {
     return memoryChargeOf(catalog, record);
   }
-  const [user, bytes] = memoryChargeOf(catalog, {
-    ...known,
-    options: record.options,
-  } as CatalogRecord);
+  const changed = groupDefined
+    ? changedGroup(known as GroupRecord, groupDefined, 0)
+    : { ...known, options: record.options };
+  const [user, bytes] = memoryChargeOf(catalog, changed as CatalogRecord);
   return [user, Math.max(0, bytes - memoryChargeOf(catalog, known)[1])];
 }

@@ -101,6 +101,7 @@ const { partition: _partition, ...group } = queue;
 const subscription = {
   ...group,
   filter: '#',
+  filters: ['#'],
   start: 'latest' as const,
   filling: false,
   seeking: false,

@@ -11,6 +11,7 @@ import {
   nameOfAddress,
   reservedTopic,
 } from '../../../proto/shared/text/topics/mqtt-names.ts';
+import { filtersOf } from '../../../proto/shared/text/topics/subscription-filters.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { type Actor, may } from '../../core/catalog/access/authorize.ts';
 import { existingOrAutoTopic } from '../../core/catalog/access/creation-rules.ts';
@@ -80,9 +81,9 @@ export async function explainRoute(
     mqtt.clients.countHidden(actor, { receives: address }),
   ]);
   const partsById = new Map(parts?.map((part) => [part.id, part]));
-  const receivers = subscriptions.map(({ record, explanation }): Receiver => {
+  const receivers = subscriptions.map(({ record, filter, explanation }): Receiver => {
     const state = explanation.gets ? stateOf(record, partsById.get(record.id)) : explanation;
-    return { kind: 'subscription', name: record.name, filter: record.filter, ...state };
+    return { kind: 'subscription', name: record.name, filter, ...state };
   });
   const forbidden = {
     code: 'forbidden',
@@ -108,26 +109,32 @@ export async function explainRoute(
 
 /**
  * Matches the subscriptions of a topic against an address, as its partition does with a
- * published message.
+ * published message. Of several filters, the closest one stands for its subscription.
  */
 function matchSubscriptions({ state }: CatalogService, address: string, isPrivate: boolean) {
   const topic = firstLevel(address);
   const records = [...state.subscriptions.values()].filter((one) => isMeantFor(one.filter, topic));
-  const trie = new FilterTrie<SubscriptionRecord>();
-  for (const record of records) {
-    for (const route of record.routes ?? [record.filter]) {
-      trie.add(route.split('/'), record);
-    }
+  const trie = new FilterTrie<string>();
+  for (const route of new Set(records.flatMap((record) => record.routes ?? filtersOf(record)))) {
+    trie.add(route.split('/'), route);
   }
   const ifPublic = new Set(trie.matches(address.split('/')));
   const reached = isPrivate
     ? new Set(trie.matches(withPrivatePrefix(address).split('/')))
     : ifPublic;
   return records.map((record) => {
-    if (!ifPublic.has(record)) {
-      return { record, explanation: filterDiffers(record.filter, address, oneLevel) };
-    }
-    return { record, explanation: reached.has(record) ? matches : privateTopic };
+    const explain = (filter: string): DeliveryExplanation => {
+      const routes = record.routes ?? [filter];
+      if (!routes.some((route) => ifPublic.has(route))) {
+        return filterDiffers(filter, address, oneLevel);
+      }
+      return routes.some((route) => reached.has(route)) ? matches : privateTopic;
+    };
+    return filtersOf(record)
+      .map((filter) => ({ record, filter, explanation: explain(filter) }))
+      .reduce((best, one) =>
+        closeness(one.explanation) > closeness(best.explanation) ? one : best,
+      );
   });
 }
 

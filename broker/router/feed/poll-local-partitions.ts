@@ -1,4 +1,5 @@
 import { limits } from '../../../proto/limits.ts';
+import type { IMessage } from '../../../proto/log/protobuf-types.ts';
 import { firstLevel } from '../../../proto/shared/text/topics/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { type Actor, may, type Resource } from '../../core/catalog/access/authorize.ts';
@@ -8,7 +9,12 @@ import {
   toMqttFilter,
 } from '../../core/catalog/access/reader-permissions.ts';
 import { authorized } from '../../core/catalog/access/require-access.ts';
-import { isAllowed } from '../../core/catalog/access/resource-access.ts';
+import {
+  isAllowed,
+  ownerAsActor,
+  privateTopicOf,
+} from '../../core/catalog/access/resource-access.ts';
+import type { CatalogState } from '../../core/catalog/catalog-state.ts';
 import { isPayloadDeleted } from '../../core/groups/deleted-payloads.ts';
 import {
   evenPrivate,
@@ -109,25 +115,33 @@ function visibleTo(
   subject: FeedSubject,
 ): (entry: FeedEntry) => boolean {
   const { state } = catalog;
+  const readers = [actor];
   if (subject.kind !== 'filter') {
     const group = state.groupById(subject.group) ?? state.deletedGroup(subject.group);
     if (group === undefined || !isAllowed(state, actor, 'watch', group)) {
       return () => false;
     }
+    if (privateTopicOf(state, group.filter) === undefined) {
+      return ({ entry }) => !isOfDeletedPrivateTopic(state, entry.message!);
+    }
+    // The buffer may be older than the subscription's filters.
+    readers.push(ownerAsActor(state, group));
   }
   return ({ entry }) => {
-    const { stream, address: logged } = entry.message!;
-    const address = withoutPrivatePrefix(logged ?? '');
-    const topic = state.topicById(stream ?? 0);
-    // The permissions to a private topic have ended with it.
-    if (logged && logged !== address && !topic?.options.private) {
-      return false;
-    }
-    if (subject.kind !== 'filter') {
-      return true;
-    }
-    return may(actor, 'watch', topic ?? topicNamed(catalog, firstLevel(address)), address);
+    const message = entry.message!;
+    const address = withoutPrivatePrefix(message.address ?? '');
+    const topic = state.topicById(message.stream ?? 0) ?? topicNamed(catalog, firstLevel(address));
+    return (
+      !isOfDeletedPrivateTopic(state, message) &&
+      readers.some((reader) => may(reader, 'watch', topic, address))
+    );
   };
+}
+
+/** Whether a message's private topic is gone. The permissions to it have ended with it. */
+function isOfDeletedPrivateTopic(state: CatalogState, { stream, address }: IMessage): boolean {
+  const isPrivate = Boolean(address) && address !== withoutPrivatePrefix(address!);
+  return isPrivate && !state.topicById(stream ?? 0)?.options.private;
 }
 
 /**

@@ -1,5 +1,6 @@
 import type { RedriveResult, RetryRequest } from '../../../proto/http/messages.ts';
 import type { GroupOptions } from '../../../proto/options.ts';
+import type { FilterFields } from '../../../proto/shared/text/topics/subscription-filters.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import type { TakeBackOutcome } from '../../core/partition/input-and-effect-types.ts';
 import type { Reservation } from '../../runtime/blocking-memory-budget.ts';
@@ -96,18 +97,23 @@ export interface SeekResult {
 
 export interface SubscriptionCalls extends GroupCalls {
   /**
-   * Creates a subscription. If one exists with the same filter and start, changes its options and
+   * Creates a subscription. If one exists with the same filters and start, changes its options and
    * sets `isNew` to false.
    */
   put(
     actor: Actor,
     name: string,
-    reading: { readonly filter: string; readonly start?: SubscriptionStart },
+    reading: FilterFields & { readonly start?: SubscriptionStart },
     options: Partial<GroupOptions>,
   ): Promise<{ readonly isNew: boolean; readonly view: SubscriptionView }>;
   get(actor: Actor, name: string): Promise<SubscriptionView>;
   list(actor: Actor, query: ListRequest): Promise<ListPage<SubscriptionView>>;
-  update(actor: Actor, name: string, options: Partial<GroupOptions>): Promise<SubscriptionView>;
+  /** Changes options or filters. New filters apply to every message published after the call. */
+  update(
+    actor: Actor,
+    name: string,
+    patch: FilterFields & Partial<GroupOptions>,
+  ): Promise<SubscriptionView>;
   /**
    * Moves a subscription. Waiting messages before `to` are dropped. Settled messages after it are
    * delivered again if the topic retains them. `seeking` in the result means that the seek

@@ -1,5 +1,12 @@
 import { isDeepStrictEqual as isDeepEqual } from 'node:util';
 import { reservedTopic } from '../../../proto/shared/text/topics/mqtt-names.ts';
+import {
+  areSameFilters,
+  type FilterFields,
+  filtersOf,
+  otherFiltersText,
+  toFilterFields,
+} from '../../../proto/shared/text/topics/subscription-filters.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { type Actor, may } from '../../core/catalog/access/authorize.ts';
 import {
@@ -12,7 +19,7 @@ import type {
   SubscriptionRecord,
 } from '../../core/catalog/catalog-record.ts';
 import { backfillStartOf } from '../../core/catalog/partition-definition-updates.ts';
-import { formatLevels, parseFilter, topicOfFilter } from '../../core/routing/topic-filter.ts';
+import { topicOfFilter } from '../../core/routing/topic-filter.ts';
 import type { NodeRuntime } from '../../runtime/node-runtime.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import { invalidField } from '../input-checks.ts';
@@ -24,6 +31,7 @@ import { brokerActor, membersInSessions, membersOf } from '../mqtt/share-group-l
 import { changeOptions } from '../option-changes.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
 import type { AutomaticTopics } from '../topics/automatic-topics.ts';
+import { checkFilters, withFilters } from './filter-changes.ts';
 import { GroupMessageService, optionsUpdate } from './group-message-service.ts';
 import { type GroupPatch, toGroupOptions, withCheckedTargets } from './group-options.ts';
 import type { SeekResult, SubscriptionCalls } from './group-types.ts';
@@ -51,11 +59,7 @@ export class SubscriptionService extends GroupMessageService implements Subscrip
   ) {
     const catalog = this.#catalog;
     catalog.mustServe();
-    const levels = typeof reading?.filter === 'string' ? parseFilter(reading.filter) : undefined;
-    if (levels === undefined) {
-      throw new BrokerError('invalid_filter');
-    }
-    const filter = formatLevels(levels);
+    const filters = filtersOf(checkFilters(reading ?? {}));
     const start = parseStart(reading.start ?? 'latest', catalog.runtime);
     if (catalog.records(kind).get(name)) {
       await catalog.catchUp();
@@ -63,7 +67,7 @@ export class SubscriptionService extends GroupMessageService implements Subscrip
     try {
       const isNew = !catalog.records(kind).get(name);
       if (isNew) {
-        return { isNew, view: await this.#create(actor, name, filter, start, options) };
+        return { isNew, view: await this.#create(actor, name, filters, start, options) };
       }
     } catch (error) {
       // Another client may have created it at the same moment.
@@ -75,13 +79,13 @@ export class SubscriptionService extends GroupMessageService implements Subscrip
       }
     }
     const existing = catalog.records(kind).get(name)!;
-    if (
-      existing.filter === filter &&
-      (reading.start === undefined || isDeepEqual(existing.start, start))
-    ) {
+    const hasSameFilters = areSameFilters(filtersOf(existing), filters);
+    if (hasSameFilters && (reading.start === undefined || isDeepEqual(existing.start, start))) {
       return { isNew: false, view: await this.update(actor, name, options) };
     }
-    const detail = `Its filter is ${existing.filter}; filter and start never change.`;
+    const detail = hasSameFilters
+      ? 'It already exists with another start. To move it, use seek.'
+      : otherFiltersText(filtersOf(existing));
     throw new BrokerError(
       'subscription_exists',
       isVisibleTo(catalog.state, actor)(existing) ? { detail } : {},
@@ -97,12 +101,22 @@ export class SubscriptionService extends GroupMessageService implements Subscrip
     return listPage(this.#catalog, actor, kind, query);
   }
 
-  async update(actor: Actor, name: string, options: GroupPatch): Promise<SubscriptionView> {
+  async update(
+    actor: Actor,
+    name: string,
+    patch: FilterFields & GroupPatch,
+  ): Promise<SubscriptionView> {
+    const catalog = this.#catalog;
+    const { filter, filters, ...options } = patch ?? {};
+    const wanted =
+      (filter ?? filters) === undefined ? undefined : checkFilters({ filter, filters });
     const change = { kind, name, patch: options } as const;
-    const record = await changeOptions(this.#catalog, actor, change, (before) =>
-      optionsUpdate(this.#catalog, actor, before, this.#inheritPrivacy(before.filter, options)),
-    );
-    return (await groupViews(this.#catalog.ports, [record]))[0]!;
+    const record = await changeOptions(catalog, actor, change, (before) => {
+      const withPrivacy = this.#inheritPrivacy(before.filter, options);
+      const entry = optionsUpdate(catalog, actor, before, withPrivacy);
+      return wanted ? withFilters(entry, catalog.state, actor, before, wanted) : entry;
+    });
+    return (await groupViews(catalog.ports, [record]))[0]!;
   }
 
   seek(actor: Actor, name: string, to: SubscriptionStart): Promise<SeekResult> {
@@ -147,7 +161,7 @@ export class SubscriptionService extends GroupMessageService implements Subscrip
     options: GroupPatch,
     shared: ShareFields,
   ): Promise<SubscriptionView> {
-    return this.#create(brokerActor, name, filter, undefined, options, shared);
+    return this.#create(brokerActor, name, [filter], undefined, options, shared);
   }
 
   /**
@@ -169,17 +183,19 @@ export class SubscriptionService extends GroupMessageService implements Subscrip
   async #create(
     actor: Actor,
     name: string,
-    filter: string,
+    filters: readonly string[],
     from: LoggedStart | undefined,
     patch: GroupPatch,
     shared?: ShareFields,
   ) {
     const catalog = this.#catalog;
+    // The first filter names the topic of all.
+    const filter = filters[0]!;
     await catalog.mustBeCreatable(actor, kind, name);
     if (topicOfFilter(filter.split('/')) === reservedTopic) {
       await this.#automatic.ensureReserved(actor);
     }
-    await catalog.retryIfOutdated(() => this.#mustReadTopic(actor, filter));
+    await catalog.retryIfOutdated(() => this.#mustReadTopic(actor, filters));
     const withAccess = await catalog.withDefaultAccess(this.#inheritPrivacy(filter, patch));
     const topic = catalog.state.topics.get(topicOfFilter(filter.split('/')) ?? '');
     const ports = topic === undefined ? catalog.ports.all : catalog.ports.ofRecord(topic);
@@ -190,6 +206,7 @@ export class SubscriptionService extends GroupMessageService implements Subscrip
       owner: actor.user,
       createdAt: catalog.runtime.now,
       filter,
+      ...toFilterFields(filters),
       options,
       ...start,
       ...shared,
@@ -201,7 +218,7 @@ export class SubscriptionService extends GroupMessageService implements Subscrip
     // The deletion of the topic, or another subscription of this name, may have come first in the
     // log.
     if (record === undefined) {
-      this.#mustReadTopic(actor, filter);
+      this.#mustReadTopic(actor, filters);
     }
     if (record?.id !== id) {
       throw new BrokerError('subscription_exists');
@@ -213,15 +230,15 @@ export class SubscriptionService extends GroupMessageService implements Subscrip
   }
 
   /**
-   * Throws unless the filter's topic exists and the actor may read it. A leading wildcard means all
+   * Throws unless the filters' topic exists and the actor may read them. A leading wildcard means all
    * public topics.
    */
-  #mustReadTopic(actor: Actor, filter: string): void {
+  #mustReadTopic(actor: Actor, filters: readonly string[]): void {
     const { state } = this.#catalog;
-    const name = topicOfFilter(filter.split('/'));
+    const name = topicOfFilter(filters[0]!.split('/'));
     const topic = state.topics.get(name ?? '');
     if (name === undefined || topic !== undefined) {
-      requireReadAll(actor, topic, filter);
+      requireReadAll(actor, topic, filters);
     } else {
       throw new BrokerError('topic_not_found', { detail: `The filter begins with ${name}.` });
     }

@@ -1,3 +1,4 @@
+import { filtersOf } from '../../../proto/shared/text/topics/subscription-filters.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import type { GroupRecord, TopicRecord } from '../../core/catalog/catalog-record.ts';
 import { fromStoredTopicOptions } from '../../core/topics/topic-dedup-window.ts';
@@ -32,7 +33,7 @@ export async function readDefinition(
     id: record.id,
     owner: record.owner,
     partitions: ports.ofRecord(record).map(({ partition }) => partition),
-    ...(record.kind === 'subscription' && { filter: record.filter }),
+    ...(record.kind === 'subscription' && { filter: record.filter, filters: filtersOf(record) }),
     options:
       record.kind === 'topic'
         ? fromStoredTopicOptions(record.options)

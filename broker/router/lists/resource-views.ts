@@ -7,6 +7,7 @@ import type { GroupHealth, Symptoms } from '../../../proto/shared/diagnosis/grou
 import { type Reason, verdictOf } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { firstLevel } from '../../../proto/shared/text/topics/mqtt-names.ts';
+import { filtersOf } from '../../../proto/shared/text/topics/subscription-filters.ts';
 import { type Actor, isShared } from '../../core/catalog/access/authorize.ts';
 import { isAllowed, isVisibleTo } from '../../core/catalog/access/resource-access.ts';
 import {
@@ -260,7 +261,13 @@ export function groupView<R extends GroupRecord>(
   }
   const filling = parts.some((part) => part.filling);
   const seeking = parts.some((part) => part.seeking);
-  const reading = { filter: record.filter, start: formatStart(record.start), filling, seeking };
+  const reading = {
+    filter: record.filter,
+    filters: filtersOf(record),
+    start: formatStart(record.start),
+    filling,
+    seeking,
+  };
   return {
     ...view,
     ...reading,

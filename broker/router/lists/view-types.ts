@@ -18,8 +18,9 @@ export interface ResourceView {
 /** The facts that the catalog has about a queue, subscription or topic. */
 export interface DefinitionView extends Pick<ResourceView, 'name' | 'id' | 'owner'> {
   readonly partitions: readonly number[];
-  /** Only a subscription has a filter. */
+  /** Only a subscription has filters. `filter` is the first. */
   readonly filter?: string;
+  readonly filters?: readonly string[];
   readonly options: GroupOptions | TopicOptions;
 }
 
@@ -80,7 +81,9 @@ export type SubscriptionStart =
   | { readonly offsets: Readonly<Record<string, number>> };
 
 export interface SubscriptionView extends GroupView {
+  /** The first of `filters`. */
   readonly filter: string;
+  readonly filters: readonly string[];
   readonly start: SubscriptionStart;
   /** The subscription is still collecting messages that were published before it was created. */
   readonly filling: boolean;

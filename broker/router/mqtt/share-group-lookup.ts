@@ -1,6 +1,9 @@
 // Finds the subscription behind an MQTT `$share` filter, and the clients that are its members.
+
 import { createHash } from 'node:crypto';
 import { parseShare } from '../../../proto/shared/text/topics/mqtt-names.ts';
+import { filtersOf } from '../../../proto/shared/text/topics/subscription-filters.ts';
+import { BrokerError } from '../../core/broker-error.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { authorized } from '../../core/catalog/access/require-access.ts';
 import { isAllowed, isVisibleTo, storedActor } from '../../core/catalog/access/resource-access.ts';
@@ -46,14 +49,24 @@ export function brokerSubscriptionFor(
   return subscriptions.withKey(topic ?? '#').find(fits);
 }
 
-/** A user's subscription that has the name and the filter of a `$share` group. */
+/** A user's subscription that has the name of a `$share` group, and its filter among others or alone. */
 export function namesakeOf(
   { subscriptions }: CatalogState,
   share: string,
 ): SubscriptionRecord | undefined {
   const { group, filter } = parseShare(share)!;
   const record = subscriptions.get(group);
-  return record?.filter === canonicalFiltersOf(filter)?.[0] ? record : undefined;
+  const [canonical = ''] = canonicalFiltersOf(filter) ?? [];
+  return record && filtersOf(record).includes(canonical) ? record : undefined;
+}
+
+/**
+ * The namesake of a `$share` filter, if it has no other filter. MQTT forbids sending a client what
+ * its filter does not match, and client libraries would ack and drop such messages.
+ */
+export function joinableNamesakeOf(catalog: CatalogState, share: string) {
+  const namesake = namesakeOf(catalog, share);
+  return namesake?.filters ? undefined : namesake;
 }
 
 /**
@@ -66,7 +79,7 @@ export function joinedSubscription(
   actor: Actor,
   share: string,
 ): SubscriptionRecord | undefined {
-  const namesake = namesakeOf(catalog, share);
+  const namesake = joinableNamesakeOf(catalog, share);
   if (namesake === undefined || !isAllowed(catalog, actor, 'receive', namesake)) {
     return undefined;
   }
@@ -84,8 +97,8 @@ export function joinedSubscription(
 }
 
 /**
- * Throws `forbidden` if a `$share` filter names a subscription that the actor sees but may not
- * consume. A group of the broker would look the same to the client, while that subscription fills
+ * Throws if a `$share` filter names a subscription that the actor sees but may not or cannot
+ * join. A group of the broker would look the same to the client, while that subscription fills
  * up. A subscription that is newer than the broker's group stops no member.
  */
 export function mustNotBypassNamesake(catalog: CatalogState, actor: Actor, share: string): void {
@@ -93,8 +106,13 @@ export function mustNotBypassNamesake(catalog: CatalogState, actor: Actor, share
   if (namesake === undefined || !isVisibleTo(catalog, actor)(namesake)) {
     return;
   }
-  if (namesake.id < (brokerSubscriptionFor(catalog, share)?.id ?? Infinity)) {
-    authorized(catalog, actor, 'receive', namesake);
+  if (namesake.id > (brokerSubscriptionFor(catalog, share)?.id ?? Infinity)) {
+    return;
+  }
+  authorized(catalog, actor, 'receive', namesake);
+  if (namesake.filters) {
+    const detail = `The subscription ${namesake.name} has several filters, and a $share group only one. Use another group name, or leave ${namesake.name} only this filter.`;
+    throw new BrokerError('invalid_filter', { detail });
   }
 }
 

@@ -56,9 +56,9 @@ import type { MqttTopicService } from './mqtt-topic-service.ts';
 import type { ShareGroupLifecycle } from './share-group-lifecycle.ts';
 import {
   brokerActor,
+  joinableNamesakeOf,
   joinedSubscription,
   mustNotBypassNamesake,
-  namesakeOf,
 } from './share-group-lookup.ts';
 
 /** The subscription behind a `$share/group/filter`, as one member uses it. */
@@ -119,7 +119,7 @@ export class SharedSubscriptions {
     await catalog.catchUp();
     const joined = joinedSubscription(catalog.state, actor, share);
     if (joined) {
-      return { name: group, consumer: actor, judge: () => this.#judgeJoined(actor, joined) };
+      return { name: group, consumer: actor, judge: () => this.#judgeJoined(actor, share, joined) };
     }
 
     mustNotBypassNamesake(catalog.state, actor, share);
@@ -156,7 +156,7 @@ export class SharedSubscriptions {
     { name, routes }: SubscriptionRecord,
   ): string | undefined {
     const { state } = this.#catalog;
-    const namesake = namesakeOf(state, share);
+    const namesake = joinableNamesakeOf(state, share);
     if (namesake && isAllowed(state, actor, 'receive', namesake)) {
       return `The group stays with its subscription ${name}. It moves to ${namesake.name} if you delete ${name}.`;
     }
@@ -176,10 +176,11 @@ export class SharedSubscriptions {
     return `The group has ${limits.shareRoutesMax} private topics, and takes no more. Use another group.`;
   }
 
-  #judgeJoined(actor: Actor, { id }: SubscriptionRecord): 'wanted' | 'forbidden' {
+  #judgeJoined(actor: Actor, share: string, { id }: SubscriptionRecord): 'wanted' | 'forbidden' {
     const { state } = this.#catalog;
-    const record = state.groupById(id);
-    return record && isAllowed(state, actor, 'receive', record) ? 'wanted' : 'forbidden';
+    // Its filters may have changed.
+    const record = joinableNamesakeOf(state, share);
+    return record?.id === id && isAllowed(state, actor, 'receive', record) ? 'wanted' : 'forbidden';
   }
 
   #judge(

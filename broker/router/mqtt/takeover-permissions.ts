@@ -1,11 +1,13 @@
 // Decides whether a token may take over an MQTT session of its user.
+
 import { parseShare } from '../../../proto/shared/text/topics/mqtt-names.ts';
 import { patternCovers, patternLevels } from '../../core/catalog/access/address-patterns.ts';
 import { type Actor, hasPermission, may } from '../../core/catalog/access/authorize.ts';
 import { toMqttFilter } from '../../core/catalog/access/reader-permissions.ts';
 import type { CatalogState } from '../../core/catalog/catalog-state.ts';
-import { canonicalFiltersOf, evenPrivate } from '../../core/routing/topic-filter.ts';
+import { evenPrivate } from '../../core/routing/topic-filter.ts';
 import type { MqttTopicService } from './mqtt-topic-service.ts';
+import { joinableNamesakeOf } from './share-group-lookup.ts';
 
 export type TopicPermissions = Pick<MqttTopicService, 'mayPublish' | 'coversFilter'>;
 
@@ -39,9 +41,10 @@ export function mayTakeOver(
   // Names below `$SYS` need no permission.
   const isFree = (name: string) => name.startsWith('$SYS/');
   const isCovered = ({ filter: text, routes = [] }: SessionHoldings['filters'][number]) => {
-    const { group = '', filter = text } = parseShare(text) ?? {};
-    const named = catalog.subscriptions.get(group);
-    if (named !== undefined && named.filter === canonicalFiltersOf(filter)?.[0]) {
+    const share = parseShare(text);
+    const filter = share?.filter ?? text;
+    const named = share && joinableNamesakeOf(catalog, text);
+    if (named) {
       return may(claimant, 'receive', { ...named, kind: 'queue' });
     }
     // A filter may be wider than the permissions of its client. Its routes say what the session

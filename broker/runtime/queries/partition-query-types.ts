@@ -253,6 +253,8 @@ export type PartitionQuery =
   | { readonly type: 'locate'; readonly group: number; readonly offset: number }
   /** Gets the offset after the last unique job that was published before a time, or 0. */
   | { readonly type: 'endOfOlderJobs'; readonly group: number; readonly before: number }
+  /** Asks whether a subscription may hold messages from before it last lost a filter. */
+  | { readonly type: 'holdsEarlierMessages'; readonly group: number; readonly definedAt: number }
   | PrefixedJobsQuery
   /** Finds the newest message of a queue with a dedup id. `below` and `at` continue a search. */
   | {
@@ -671,6 +673,7 @@ export interface QueryResults extends AddressQueryResults {
    */
   readonly locate: { readonly from: number; readonly size: number };
   readonly endOfOlderJobs: number;
+  readonly holdsEarlierMessages: { readonly holdsAny: boolean };
   readonly prefixedJobs: PrefixedJobs;
   /**
    * The job's offset if there is one. An unfinished search gives the offset below which it goes on,

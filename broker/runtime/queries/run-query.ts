@@ -29,6 +29,7 @@ import { readRetained } from '../mqtt/retained-pages.ts';
 import { storedBytes } from '../quotas/stored-bytes.ts';
 import { scheduleParts } from '../schedules/read-schedule-progress.ts';
 import { addressTreeHandlers } from '../topics/address-tree-handlers.ts';
+import { holdsEarlierMessages } from '../topics/holds-earlier-messages.ts';
 import { tailTopics } from '../topics/tail-topics.ts';
 import { readNewest, readTopicPage } from '../topics/topic-pages.ts';
 import type { PartitionQuery, QueryOf, QueryResultOf } from './partition-query-types.ts';
@@ -71,6 +72,7 @@ const handlers: { readonly [T in PartitionQuery['type']]: QueryHandler<QueryOf<T
   locate: locateMessage,
   unfinished: readUnfinished,
   endOfOlderJobs,
+  holdsEarlierMessages,
   job: findJob,
   prefixedJobs: findJobsByPrefix,
   topicPage: readTopicPage,

@@ -13,7 +13,7 @@ export interface Thing {
   /** Whether every user may consume a queue or subscription that is not private. */
   isShared?: boolean;
   firstUser?: string;
-  readonly filter?: string;
+  filters?: readonly string[];
   isDeleted?: boolean;
 }
 
@@ -101,7 +101,7 @@ export class PermissionsModel {
     const owner = { user: subscription.owner };
     const isReadable = (caller: Caller) =>
       this.has(caller, 'consume', message.source, message.address);
-    if (message.wasPrivate && /^[+#]/.test(subscription.filter!)) {
+    if (message.wasPrivate && /^[+#]/.test(subscription.filters![0]!)) {
       return false;
     }
     return (
@@ -110,6 +110,20 @@ export class PermissionsModel {
       isReadable(owner) ||
       this.disabled.has(owner.user)
     );
+  }
+
+  /** Whether a caller may give a subscription these filters. */
+  mayChangeFilters(caller: Caller, subscription: Thing, filters: readonly string[]): boolean {
+    const before = subscription.filters!;
+    const topic = this.find('topic', before[0]!.split('/')[0]!)!;
+    const mayRead = (reader: Caller, all: readonly string[]) =>
+      all.every((filter) => this.has(reader, 'consume', topic, filter.replace(/[+#]/g, 'any')));
+    const owner = { user: subscription.owner };
+    const isSame = new Set(before).symmetricDifference(new Set(filters)).size === 0;
+    const isReadable =
+      mayRead(caller, [...before, ...filters]) &&
+      (mayRead(owner, filters) || this.disabled.has(owner.user));
+    return this.has(caller, 'admin', subscription) && (isSame || isReadable);
   }
 
   /** Whether a caller who may delete a topic may delete one of its subscriptions with it. */
@@ -182,7 +196,7 @@ export class PermissionsModel {
     }
   }
 
-  #isPrivate({ isPrivate, filter }: Thing): boolean {
+  #isPrivate({ isPrivate, filters: [filter] = [] }: Thing): boolean {
     return (
       isPrivate ||
       (filter !== undefined && this.find('topic', filter.split('/')[0]!)?.isPrivate === true)

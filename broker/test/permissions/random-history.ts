@@ -32,6 +32,7 @@ const weights = {
   create: 5,
   delete: 1.5,
   changeAccess: 2,
+  changeFilters: 3,
   grant: 6,
   revoke: 3,
   disable: 0.4,
@@ -161,7 +162,7 @@ export class RandomHistory {
         owner: player.user,
         isPrivate,
         isShared,
-        ...(filter && { filter }),
+        ...(filter && { filters: [filter] }),
       });
     } else {
       assert.ok(
@@ -185,7 +186,7 @@ export class RandomHistory {
     assert.ok(this.#model.has(player, 'admin', thing), 'a stranger deleted it');
     // A topic may take subscriptions along.
     const readers = [...this.#model.things].filter(
-      ({ filter }) => filter?.split('/')[0] === thing.name,
+      ({ filters }) => filters?.[0]?.split('/')[0] === thing.name,
     );
     for (const reader of thing.kind === 'topic' ? readers : []) {
       const mayGo = this.#model.mayDeleteWithTopic(player, thing, reader, isForced);
@@ -207,6 +208,20 @@ export class RandomHistory {
     const path = `${paths[group.kind]}/${group.name}`;
     if ((await this.#call(player, 'PATCH', path, { [option]: isOn })).ok) {
       this.#model.setAccess(group, option, isOn);
+    }
+  }
+
+  async changeFilters(): Promise<void> {
+    const group = this.#thing('subscription');
+    const topic = this.#model.find('topic', group?.filters?.[0]?.split('/')[0] ?? '');
+    if (!group || !topic) {
+      return;
+    }
+    const player = this.#player(group);
+    const filters = [this.#filter(player, topic.name), `${topic.name}/${this.#level()}/+`];
+    if ((await this.#call(player, 'PATCH', `/subscriptions/${group.name}`, { filters })).ok) {
+      assert.ok(this.#model.mayChangeFilters(player, group, filters), 'a stranger changed filters');
+      group.filters = filters;
     }
   }
 
@@ -328,7 +343,7 @@ export class RandomHistory {
       ? this.#call(player, 'POST', `${path}/receive`, { waitMs: 0 })
       : this.#call(player, 'GET', `${path}/messages`));
     this.#check(group.kind, player, idsOf(body), (message) =>
-      group.filter
+      group.filters
         ? this.#model.mayGetThrough(player, group, message)
         : this.#model.mayGet(player, 'consume', message),
     );

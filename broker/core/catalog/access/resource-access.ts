@@ -1,4 +1,5 @@
 import { accessTable } from '../../../../proto/access-table.ts';
+import { filtersOf } from '../../../../proto/shared/text/topics/subscription-filters.ts';
 import { BrokerError } from '../../broker-error.ts';
 import type { LeaseHolder } from '../../dispatch/leases/lease.ts';
 import { shareOwner } from '../../groups/group-definition.ts';
@@ -17,7 +18,7 @@ import {
   ruleFor,
 } from './authorize.ts';
 
-type Catalog = Pick<CatalogState, 'topics' | 'user' | 'grants'>;
+type Catalog = Pick<CatalogState, 'topics' | 'user' | 'grants' | 'permissionsVersion'>;
 type AnyRecord = GroupRecord | TopicRecord;
 
 /** Whether the actor may do this action to a queue, topic or subscription. */
@@ -83,8 +84,8 @@ export function privateTopicOf({ topics }: Catalog, filter: string): TopicRecord
 }
 
 /**
- * Says why a subscription to a private topic may not be read: neither its owner nor the actor may
- * read its whole filter. Undefined if its topic is no obstacle.
+ * Says why a subscription to a private topic may not be read: it has a filter, or a former filter,
+ * that neither its owner nor the actor may read. Undefined if its topic is no obstacle.
  */
 export function topicRefusal(
   catalog: Catalog,
@@ -101,14 +102,35 @@ export function topicRefusal(
     return 'This group may hold any private topic. Join it over MQTT.';
   }
   const topic = privateTopicOf(catalog, filter);
-  if (
-    topic === undefined ||
-    may(actor, action, topic, filter) ||
-    ownerMayRead(catalog, record, topic)
-  ) {
+  if (topic === undefined) {
     return undefined;
   }
-  return `Its owner may not read the topic ${topic.name} any more, or not all of ${filter}.`;
+  const denied = deniedToOwner(catalog, record, topic).find(
+    (one) => !may(actor, action, topic, one),
+  );
+  if (denied === undefined) {
+    return undefined;
+  }
+  return filtersOf(record).includes(denied)
+    ? `Its owner may not read the topic ${topic.name} any more, or not all of ${denied}.`
+    : `It may still hold messages of its former filter ${denied}, which its owner may not read. It opens a few seconds after the messages and dead letters from before the change are consumed or purged.`;
+}
+
+/** The result of `deniedToOwner` for each subscription, until a permission changes. */
+const deniedCache = new WeakMap<GroupRecord, { version: object; denied: readonly string[] }>();
+
+/** The filters and former filters of a subscription that its owner may not read. */
+function deniedToOwner(catalog: Catalog, record: GroupRecord, topic: TopicRecord) {
+  const version = catalog.permissionsVersion;
+  const cached = deniedCache.get(record);
+  if (cached?.version === version) {
+    return cached.denied;
+  }
+  const owner = ownerAsActor(catalog, record);
+  const held = [...filtersOf(record), ...(record.formerFilters ?? [])];
+  const denied = held.filter((filter) => !may(owner, 'browse', topic, filter));
+  deniedCache.set(record, { version, denied });
+  return denied;
 }
 
 /**
@@ -123,14 +145,16 @@ export function isForeign(actor: Actor, record: GroupRecord): boolean {
   return ruleFor(actor, 'see', { name, owner, options: { private: true } }) === undefined;
 }
 
-/** Whether the owner of a subscription has permission to read its whole filter. */
-export function ownerMayRead(
-  catalog: Catalog,
-  { owner, filter }: GroupRecord,
-  topic: TopicRecord,
-): boolean {
+/** The permissions of a subscription's owner, even of a disabled one. */
+export function ownerAsActor(catalog: Catalog, { owner }: GroupRecord): Actor {
   const admin = catalog.user(owner)?.admin ?? false;
-  return may({ user: owner, admin, grants: catalog.grants.of(owner) }, 'browse', topic, filter);
+  return { user: owner, admin, grants: catalog.grants.of(owner) };
+}
+
+/** Whether the owner of a subscription has permission to read all its filters. */
+export function ownerMayRead(catalog: Catalog, record: GroupRecord, topic: TopicRecord): boolean {
+  const owner = ownerAsActor(catalog, record);
+  return filtersOf(record).every((filter) => may(owner, 'browse', topic, filter));
 }
 
 /**
@@ -167,11 +191,16 @@ export function mayShareAll(
 }
 
 /**
- * Throws `forbidden` unless the actor may read everything that a canonical filter matches, as a
+ * Throws `forbidden` unless the actor may read everything that canonical filters match, as a
  * subscription does.
  */
-export function requireReadAll(actor: Actor, topic: Resource | undefined, filter: string): void {
-  if (may(actor, 'browse', topic ?? publicTopics, filter)) {
+export function requireReadAll(
+  actor: Actor,
+  topic: Resource | undefined,
+  filters: readonly string[],
+): void {
+  const filter = filters.find((one) => !may(actor, 'browse', topic ?? publicTopics, one));
+  if (filter === undefined) {
     return;
   }
   if (actor.scope && !hasPermission(actor.scope, 'browse')) {

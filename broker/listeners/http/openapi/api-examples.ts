@@ -88,6 +88,7 @@ const subscription: subscriptions.Subscription = {
   name: 'eu-created',
   options: { ...options, overflow: 'drop-oldest' },
   filter: 'shop/eu/*/created',
+  filters: ['shop/eu/*/created'],
   start: 'latest',
   filling: false,
   seeking: false,

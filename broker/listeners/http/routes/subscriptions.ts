@@ -20,7 +20,7 @@ export const subscriptionRoutes = [
   route('PUT /v1/subscriptions/:name', 'putSubscription', {
     summary: 'Subscribe: create a subscription, or change its options',
     description:
-      'The subscription gets every matching message that is accepted after the response. If the filter begins with a name, that topic must exist. If it begins with a wildcard, it covers all present and future topics except private ones. A subscription to a private topic is always private.',
+      'The subscription gets every matching message that is accepted after the response. If the filter begins with a name, that topic must exist. If it begins with a wildcard, it covers all present and future topics except private ones. A subscription to a private topic is always private. Give `filter` or `filters`. An existing subscription must have the same filters, in any order: PATCH changes them.',
     permission: 'any signed-in user, who becomes its owner',
     body: schemas.PutSubscription,
     responses: {
@@ -39,10 +39,10 @@ export const subscriptionRoutes = [
     ],
     handle: async (
       { router },
-      { identity, params, body: { filter, start, ...options } },
+      { identity, params, body: { filter, filters, start, ...options } },
       reply,
     ) => {
-      const reading = { filter, ...(start && { start: fromStartJson(start) }) };
+      const reading = { filter, filters, ...(start && { start: fromStartJson(start) }) };
       const { isNew, view } = await router.subscriptions.put(
         identity,
         params.name,
@@ -70,7 +70,7 @@ export const subscriptionRoutes = [
   }),
 
   route('GET /v1/subscriptions/:name', 'getSubscription', {
-    summary: 'A subscription: filter, options, counts, rates',
+    summary: 'A subscription: filters, options, counts, rates',
     responses: { 200: { description: 'The subscription', schema: schemas.Subscription } },
     handle: async ({ router }, { identity, params }, reply) => {
       announceProcess(reply);
@@ -79,11 +79,19 @@ export const subscriptionRoutes = [
   }),
 
   route('PATCH /v1/subscriptions/:name', 'updateSubscription', {
-    summary: 'Change options of a subscription',
+    summary: 'Change filters or options of a subscription',
+    description:
+      '`filters` replaces all filters, within their topic. It applies to every message that is accepted after the response, and the backlog stays. You must be allowed to consume the old and the new filters, and the owner the new ones. `filter` alone replaces only a single filter. A filter that begins with a wildcard cannot be changed.',
     permission: owner,
     body: schemas.SubscriptionOptionsPatch,
     responses: { 200: { description: 'The updated subscription', schema: schemas.Subscription } },
-    errors: ['invalid_options', 'forbidden_address', 'limit_reached', 'quota_exceeded'],
+    errors: [
+      'invalid_filter',
+      'invalid_options',
+      'forbidden_address',
+      'limit_reached',
+      'quota_exceeded',
+    ],
     handle: async ({ router }, { identity, params, body }) =>
       toJson(await router.subscriptions.update(identity, params.name, body)),
   }),

@@ -11,6 +11,7 @@ import { parseByteSize } from '../../../proto/shared/text/parse-size.ts';
 import { parseStartPosition, startRule } from '../../../proto/shared/text/parse-start-position.ts';
 import { parseDurationMs } from '../../../proto/shared/text/parse-time.ts';
 import { grantPatternProblem } from '../../../proto/shared/text/topics/grant-address-pattern.ts';
+import { filtersProblem } from '../../../proto/shared/text/topics/subscription-filters.ts';
 import { webhookHeadersProblem } from '../../../proto/shared/text/webhook-headers.ts';
 import type { Issue } from '../chasqui-error.ts';
 import {
@@ -21,6 +22,7 @@ import {
   type DefinitionSet,
   entriesOf,
   fieldsOf,
+  filterField,
   isInEffect,
   keyOf,
   kinds,
@@ -142,8 +144,8 @@ function checkNeeds(kind: DefinitionKind, item: Record<string, unknown>, report:
 /** Applies the rules that concern several fields, or that the option tables cannot express. */
 function checkTogether(kind: DefinitionKind, item: Record<string, unknown>, report: Report): void {
   checkNeeds(kind, item, report);
-  if (typeof item.filter === 'string') {
-    item.filter = storedFilter(item.filter);
+  if (kind === 'subscription') {
+    checkFilters(item, report);
   }
   if (item.labels) {
     item.labels = mergeLabels(item.labels as Labels);
@@ -171,6 +173,19 @@ function checkTogether(kind: DefinitionKind, item: Record<string, unknown>, repo
   }
   if (kind === 'schedule') {
     checkSchedule(item, report);
+  }
+}
+
+function checkFilters(item: Record<string, unknown>, report: Report): void {
+  if (typeof item.filter === 'string') {
+    item.filter = storedFilter(item.filter);
+  }
+  if (Array.isArray(item.filters)) {
+    item.filters = [...new Set(item.filters.map(storedFilter))];
+  }
+  const problem = filtersProblem(item);
+  if (problem !== undefined) {
+    report(item.filters ? 'filters' : '', problem);
   }
 }
 
@@ -248,6 +263,8 @@ export function parseFieldValue(
       const isValid = known.length > 0 && known.length === (given as unknown[]).length;
       return check(isValid, `a list with some of ${permissions.join(', ')}`, known);
     }
+    case 'filters':
+      return readFilters(given);
     case 'start':
       return check(
         typeof given === 'string' && parseStartPosition(given, Date.now()) !== undefined,
@@ -271,6 +288,15 @@ export function parseFieldValue(
     default:
       return readNumber(field, given);
   }
+}
+
+function readFilters(given: unknown): { value: unknown; rule: string } {
+  const parsed = Array.isArray(given) ? given.map((one) => parseFieldValue(filterField, one)) : [];
+  const wrong = parsed.findIndex(({ value }) => value === undefined);
+  if (wrong >= 0) {
+    return { value: undefined, rule: `a list whose entry ${wrong + 1} is ${parsed[wrong]!.rule}` };
+  }
+  return { value: parsed.length > 0 ? given : undefined, rule: 'a list of filters' };
 }
 
 type NumberField = Extract<OptionSpec, { type: keyof typeof numberTypes }>;

@@ -8,6 +8,10 @@ import type { PutSubscription, Subscription } from '../../../proto/http/subscrip
 import type { Topic } from '../../../proto/http/topics.ts';
 import { limits } from '../../../proto/limits.ts';
 import { parseStartPosition } from '../../../proto/shared/text/parse-start-position.ts';
+import {
+  filtersOf,
+  toFilterFields,
+} from '../../../proto/shared/text/topics/subscription-filters.ts';
 import { ignoreErrorCode } from '../resources/create-if-not-exists.ts';
 import type { Grants } from '../resources/grants-and-tokens.ts';
 import type { Queues } from '../resources/queues.ts';
@@ -87,7 +91,7 @@ function foundGroup(group: Queue | Subscription): Found {
     name,
     owner,
     webhookStopped,
-    ...('filter' in group && { filter: group.filter }),
+    ...('filter' in group && toFilterFields(filtersOf(group))),
     ...options,
   };
   return {

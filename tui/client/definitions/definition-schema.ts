@@ -37,7 +37,10 @@ export interface UserDefinition extends QuotaSettings {
 export type TopicDefinition = Owned & OptionPatch<typeof newTopicOptions>;
 export type QueueDefinition = Owned & OptionPatch<typeof groupOptions>;
 export interface SubscriptionDefinition extends QueueDefinition {
-  readonly filter: string;
+  /** The only filter. A definition needs this or `filters`. */
+  readonly filter?: string;
+  /** Up to 100 filters that begin with the same topic's name. */
+  readonly filters?: readonly string[];
   /** Applies only when the subscription is created. */
   readonly start?: 'latest' | 'earliest';
 }
@@ -70,7 +73,7 @@ export interface DefinitionSet {
 
 export type DefinitionField = (
   | OptionSpec
-  | { readonly type: 'rights' | 'message' | 'json' | 'start'; readonly default?: never }
+  | { readonly type: 'rights' | 'filters' | 'message' | 'json' | 'start'; readonly default?: never }
 ) & {
   readonly required?: true;
   readonly fixed?: true;
@@ -106,7 +109,7 @@ const owned = {
   owner: { ...userName, keptIfAbsent: true },
 } satisfies DefinitionFields;
 const level = '(?:[*+#]|[^/*+#\\x00-\\x1f]*)';
-const filter = text(
+export const filterField = text(
   `^(?!/|$)${level}(?:/${level})*$`,
   'a filter such as shop/*/created, with each wildcard alone in its level',
 );
@@ -160,7 +163,8 @@ export const fieldsOf: Readonly<Record<DefinitionKind, DefinitionFields>> = {
   queue: { ...owned, ...groupOptions },
   subscription: {
     ...owned,
-    filter: { ...filter, required: true, fixed: true },
+    filter: filterField,
+    filters: { type: 'filters' },
     start: { type: 'start', onlyAtCreation: true },
     ...mapOptions(groupOptions, subscriptionField),
   },

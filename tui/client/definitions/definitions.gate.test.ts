@@ -193,7 +193,7 @@ test('one difference that cannot be applied stops all others', () =>
         { name: 'lost', owner: 'eve' },
       ],
       subscriptions: [
-        { name: 'eu', filter: 'shop/#' },
+        { name: 'eu', filter: '#' },
         { name: 'us', filter: 'shops/#' },
       ],
     };
@@ -207,7 +207,7 @@ test('one difference that cannot be applied stops all others', () =>
         '/queues/1 ordered cannot be changed',
         '/queues/2 The new owner leo is disabled',
         '/queues/3 There is no user eve',
-        '/subscriptions/0 filter cannot be changed',
+        '/subscriptions/0 The filters must stay in the topic shop',
         '/subscriptions/1 There is no topic shops',
       ],
     );

@@ -8,6 +8,11 @@ import {
 } from '../../../proto/shared/text/topics/grant-address-pattern.ts';
 import { firstLevel, reservedTopic } from '../../../proto/shared/text/topics/mqtt-names.ts';
 import {
+  areSameFilters,
+  filterChangeProblem,
+  filtersOf,
+} from '../../../proto/shared/text/topics/subscription-filters.ts';
+import {
   type DefinitionItem,
   type DefinitionKind,
   type DefinitionSet,
@@ -108,7 +113,8 @@ export function planChanges(wanted: DefinitionSet, state: BrokerState, prune: bo
   const extra = [...state.existing].filter(
     ([key, { kind, isAutomatic }]) => !defined.has(key) && !isAutomatic && itemsOf(wanted, kind),
   );
-  return [...disablingLast(changes), ...planRemovals(new Map(extra), wanted, state, prune)];
+  const removals = planRemovals(new Map(extra), wanted, state, prune);
+  return [...disablingLast(filtersAfterPermissions(changes)), ...removals];
 }
 
 const existingItem = ({ existing }: BrokerState, kind: DefinitionKind, name: unknown) =>
@@ -154,6 +160,7 @@ function compare(
   const createsQueue =
     find('queue', item.queue) !== undefined && !existingItem(state, 'queue', item.queue);
   const differences = existing && [
+    ...filterChangesOf(existing.item, item),
     ...differencesOf(kind, existing.item, withImpliedOptions(item)),
     ...restartsOf(existing.item, item, createsQueue && kind === 'schedule', state),
   ];
@@ -206,7 +213,7 @@ function differencesOf(
   return entriesOf(kind).flatMap(([field, spec]): FieldChange[] => {
     const isIgnored =
       spec.inName || spec.onlyAtCreation || (spec.keptIfAbsent && after[field] === undefined);
-    if (isIgnored || !isInEffect(spec, after)) {
+    if (isIgnored || isFilterField({ field }) || !isInEffect(spec, after)) {
       return [];
     }
     if (spec.secret) {
@@ -221,9 +228,10 @@ function differencesOf(
 const isSame = (field: string, a: unknown, b: unknown) =>
   field === 'owner' ? isSameUser(a, b) : JSON.stringify(a) === JSON.stringify(b);
 
-/** The topic that a subscription's filter names. Undefined if the filter begins with a wildcard. */
-function topicOf({ filter }: DefinitionItem): string | undefined {
-  return typeof filter !== 'string' || /^[*#]/.test(filter) ? undefined : firstLevel(filter);
+/** The topic that a subscription's filters name. Undefined if it has a leading wildcard. */
+function topicOf(item: DefinitionItem): string | undefined {
+  const [filter] = filtersOf(item);
+  return filter === undefined || /^[*#]/.test(filter) ? undefined : firstLevel(filter);
 }
 
 /** The users and resources that a definition needs. */
@@ -260,12 +268,16 @@ function conflictOf(
   const missing = referencesOf(item).find(
     ([other, named]) => (other !== 'user' || state.isAdmin) && !find(other, named),
   );
-  const hasHeaders = existingItem(state, kind, name)?.webhookHeaderNames;
+  const before = existingItem(state, kind, name);
+  const hasHeaders = before?.webhookHeaderNames;
+  const filterProblem =
+    before && fields.some(isFilterField) && filterChangeProblem(filtersOf(before), item);
   const conflicts: [applies: unknown, reason: string][] = [
     [
       action === 'update' && fixed.length > 0,
       `${fixed.join(' and ')} cannot be changed. Write the present value, delete the ${kind} first, or use another name.`,
     ],
+    [filterProblem, String(filterProblem)],
     [
       item.private && item.shared,
       'It reads a private topic, so it cannot be shared. Remove shared.',
@@ -302,6 +314,40 @@ function conflictOf(
     [missing, `There is no ${missing?.join(' ')}. Define it too.`],
   ];
   return conflicts.find(([applies]) => applies)?.[1];
+}
+
+const isFilterField = ({ field }: Pick<FieldChange, 'field'>) =>
+  field === 'filter' || field === 'filters';
+
+/** The change of a subscription's filters, if they are another set. */
+function filterChangesOf(before: DefinitionItem, after: DefinitionItem): FieldChange[] {
+  const from = filtersOf(before);
+  const to = filtersOf(after);
+  if (areSameFilters(from, to)) {
+    return [];
+  }
+  return before.filters || after.filters
+    ? [{ field: 'filters', from, to }]
+    : [{ field: 'filter', from: before.filter, to: after.filter }];
+}
+
+/**
+ * Moves the changes of filters behind those of grants and owners, if there are any. The owner must
+ * already be allowed to read the new filters.
+ */
+function filtersAfterPermissions(changes: readonly Change[]): Change[] {
+  const changesGrants = changes.some(({ kind }) => kind === 'grant');
+  const last: Change[] = [];
+  const first = changes.flatMap((change) => {
+    const mustWait = changesGrants || change.fields.some(({ field }) => field === 'owner');
+    if (change.action !== 'update' || !mustWait || !change.fields.some(isFilterField)) {
+      return [change];
+    }
+    last.push({ ...change, fields: change.fields.filter(isFilterField) });
+    const fields = change.fields.filter((one) => !isFilterField(one));
+    return fields.length > 0 ? [{ ...change, fields }] : [];
+  });
+  return [...first, ...last];
 }
 
 /** Moves the disabling of users to the end, because a disabled user cannot become an owner. */

@@ -53,6 +53,8 @@ interface Creation<View> {
   readonly update?: (patch: object) => Promise<View>;
   readonly wanted: DefinitionItem;
   readonly optionsOf: (found: View) => DefinitionItem;
+  /** Describes a difference in something other than the options. */
+  readonly differenceTo?: (found: View) => string | undefined;
 }
 
 /**
@@ -84,7 +86,7 @@ function refuseForeign<View extends DefinitionItem>(kind: DefinitionKind, found:
 export async function createIfNotExists<View extends DefinitionItem>(
   creation: Creation<View>,
 ): Promise<View> {
-  const { kind, create, find, update, wanted, optionsOf } = creation;
+  const { kind, create, find, update, wanted, optionsOf, differenceTo } = creation;
   try {
     return await create();
   } catch (error) {
@@ -100,9 +102,10 @@ export async function createIfNotExists<View extends DefinitionItem>(
       throw error;
     }
     const found = refuseForeign(kind, await find());
-    const [detail] = Object.keys(wanted).flatMap((name) =>
+    const [inOptions] = Object.keys(wanted).flatMap((name) =>
       differenceOf(kind, name, optionsOf(found), wanted),
     );
+    const detail = differenceTo?.(found) ?? inOptions;
     const { code, about, status, requestId } = refusal;
     if (detail) {
       throw new ChasquiError(code, { about, status, requestId, detail, cause: error });

@@ -51,7 +51,7 @@ const purgeUsage: MethodUsage<PurgeRequest> = {
 };
 
 /** REST calls that queues and subscriptions share. */
-export class Groups<View> extends RestCalls {
+export class Groups<View, Patch extends object = QueueOptionsPatch> extends RestCalls {
   /** Calls that receive, settle and browse messages. */
   readonly messages: GroupMessages;
   protected readonly paths: GroupPaths;
@@ -161,7 +161,7 @@ export class Groups<View> extends RestCalls {
   }
 
   /** Changes only the given options. @throws ChasquiError `forbidden`. */
-  async update(name: string, patch: QueueOptionsPatch, options: CallOptions = {}): Promise<View> {
+  async update(name: string, patch: Patch, options: CallOptions = {}): Promise<View> {
     refuseMisplacedOptions(patch, options, 'update(name, patch, …)');
 
     const body = encodeJson(patch);

@@ -2,6 +2,7 @@ import type {
   PutSubscription,
   SeekResult,
   Subscription,
+  SubscriptionOptionsPatch,
   SubscriptionStart,
 } from '../../../proto/http/subscriptions.ts';
 import type { FeedMessage, FeedOptions, OpenFeed } from '../receive/follow-feed.ts';
@@ -35,11 +36,20 @@ export class SubscriptionClient<Input = unknown, Output = Input> extends GroupCl
   }
 
   /**
-   * Creates the subscription, or updates its options if it exists.
+   * Creates the subscription, or updates its options if it exists with the same filters.
    * @throws ChasquiError `invalid_filter`, `topic_not_found`, `subscription_exists`, …
    */
   put(request: PutSubscription, options?: CallOptions): Promise<Subscription> {
     return this.#subscriptions.put(this.name, request, options);
+  }
+
+  /**
+   * Changes only the given options. `filters` replaces all filters, within their topic. That
+   * applies to later messages, and the backlog stays.
+   * @throws ChasquiError `invalid_filter`, `forbidden`.
+   */
+  override update(patch: SubscriptionOptionsPatch, options?: CallOptions): Promise<Subscription> {
+    return super.update(patch, options);
   }
 
   /**

@@ -4,9 +4,15 @@ import type {
   PutSubscription,
   SeekResult,
   Subscription,
+  SubscriptionOptionsPatch,
   SubscriptionPage,
   SubscriptionStart,
 } from '../../../proto/http/subscriptions.ts';
+import {
+  areSameFilters,
+  filtersOf,
+  otherFiltersText,
+} from '../../../proto/shared/text/topics/subscription-filters.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { storedFilter } from '../definitions/definition-schema.ts';
 import { encodeJson } from '../send/encode-json.ts';
@@ -26,7 +32,7 @@ import {
 import { Groups } from './groups.ts';
 
 /** Manages subscriptions. */
-export class Subscriptions extends Groups<Subscription> {
+export class Subscriptions extends Groups<Subscription, SubscriptionOptionsPatch> {
   constructor(calls: AuthorizedCalls) {
     super(calls, subscriptionPaths);
   }
@@ -34,9 +40,9 @@ export class Subscriptions extends Groups<Subscription> {
   /**
    * Creates a subscription. It gets the matching messages from now on, or from `start`. An existing
    * subscription keeps its position and takes the given options. With `ifNotExists`, they are only
-   * compared.
+   * compared. Give one `filter`, or up to 100 `filters` of one topic. Only `update` changes them.
    * @throws ChasquiError `invalid_filter`, `invalid_start`, `topic_not_found`,
-   * `subscription_exists` when it has another filter or start, `forbidden` when it is someone
+   * `subscription_exists` when it has other filters or another start, `forbidden` when it is someone
    * else's.
    */
   async put(
@@ -67,9 +73,14 @@ export class Subscriptions extends Groups<Subscription> {
       }
       return this.put(name, request, options);
     };
-    const wanted = { ...request, filter: storedFilter(request.filter) };
-    const optionsOf = (found: Subscription) => ({ ...found.options, filter: found.filter });
-    return createIfNotExists({ kind: 'subscription', create, find, update, wanted, optionsOf });
+    const differenceTo = (found: Subscription) =>
+      areSameFilters(filtersOf(found), filtersOf(request).map(storedFilter))
+        ? undefined
+        : otherFiltersText(filtersOf(found));
+    const { filter: _filter, filters: _filters, ...wanted } = request;
+    const optionsOf = (found: Subscription) => found.options;
+    const kind = 'subscription';
+    return createIfNotExists({ kind, create, find, update, wanted, optionsOf, differenceTo });
   }
 
   /**

@@ -55,7 +55,10 @@ export function changeRowText(row: ChangeRow): string {
   const reason = action === 'keep' ? `Only on the broker. ${row.reason ?? ''}`.trim() : row.reason;
   return [
     `${signs[action]} ${kind} ${name}${reason === undefined ? '' : `: ${reason}`}${location}`,
-    ...fields.map(({ field, from, to }) => {
+    ...fields.flatMap(({ field, from, to }) => {
+      if (field === 'filters') {
+        return filterLines(from as string[] | undefined, to as string[]);
+      }
       if (from === to) {
         return `    ${field}: ${valueText(field, to)} (set again, to take it over)`;
       }
@@ -69,6 +72,17 @@ export function changeRowText(row: ChangeRow): string {
   ]
     .map(safeText)
     .join('\n');
+}
+
+/** Lists the filters that a change adds and removes, one in each line. */
+function filterLines(from: readonly string[] | undefined, to: readonly string[]): string[] {
+  const added = to.filter((filter) => !from?.includes(filter));
+  const removed = from?.filter((filter) => !to.includes(filter)) ?? [];
+  return [
+    '    filters:',
+    ...added.map((filter) => `      + ${filter}`),
+    ...removed.map((filter) => `      - ${filter}`),
+  ];
 }
 
 /** Counts the changes in words, such as `2 to create, 1 to update`. Empty if there are none. */

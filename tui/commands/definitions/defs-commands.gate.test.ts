@@ -344,7 +344,7 @@ test('a mistake is reported with its file, line and cause', async () => {
     [`${queue}rate: fast`, 'stdin:3: rate must be a rate'],
     [`${subscription}filter: #`, 'stdin:3: filter must be text in quotes, not empty'],
     [`${subscription}filter: */a`, 'stdin:3: Unresolved alias'],
-    [`${subscription}start: latest`, 'stdin:2: This subscription has no filter'],
+    [`${subscription}start: latest`, 'stdin:2: A subscription needs a filter'],
     [`${queue}webhookSecret: [whsec_x]`, 'stdin:3: webhookSecret must be text in quotes. ('],
     [`${schedule}message: { payload: 1 }`, 'stdin:2: A schedule needs either cron or everyMs'],
     [

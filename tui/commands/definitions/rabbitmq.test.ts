@@ -68,6 +68,23 @@ test('a star in the key of a direct exchange does not become a wildcard', () => 
   );
 });
 
+test("a queue's bindings to one exchange become one subscription, up to its limit", () => {
+  const convert = (keys: string[]) =>
+    fromRabbitMq({
+      queues: [{ name: 'a' }],
+      bindings: keys.map((key) => ({ source: 'amq.topic', destination: 'a', routing_key: key })),
+    });
+  const two = convert(['*.paid', '*.refunded']);
+  assert.equal(two.definitions.subscriptions, [
+    { name: 'a', filters: ['amq.topic/*/paid', 'amq.topic/*/refunded'] },
+  ]);
+  assert.not.match(reasonsOf(two.skipped), 'bindings become');
+
+  const many = convert(Array.from({ length: 101 }, (_, n) => `k${n}`));
+  assert.equal(many.definitions.subscriptions![1], { name: 'a.2', filter: 'amq.topic/k100' });
+  assert.match(reasonsOf(many.skipped), 'its bindings become a, a.2.');
+});
+
 /**
  * Converts one queue with policies that all match it. The first policy has the highest priority.
  */
@@ -143,10 +160,10 @@ test('a permission follows a queue to all its subscriptions, and a grant that co
       { user: 'other', read: '^audit\\..*' },
     ],
     queues: [{ name: 'audit' }],
-    bindings: ['a', 'b'].map((key) => ({
-      source: 'amq.topic',
+    bindings: ['amq.topic', 'amq.direct'].map((source) => ({
+      source,
       destination: 'audit',
-      routing_key: key,
+      routing_key: 'a',
     })),
   });
   assert.equal(

@@ -1,7 +1,10 @@
 // Converts a definitions file of RabbitMQ, as `rabbitmqctl export_definitions` writes it.
+
 import type { Permission } from '../../../proto/access-table.ts';
 import { limits } from '../../../proto/limits.ts';
 import { deadChainOf } from '../../../proto/options.ts';
+import { firstLevel } from '../../../proto/shared/text/topics/mqtt-names.ts';
+import { toFilterFields } from '../../../proto/shared/text/topics/subscription-filters.ts';
 import { type DefinitionItem, type DefinitionKind, isMapping } from '../../client/internal.ts';
 import { DefinitionsConverter, manualGrantText } from './converter-base.ts';
 import { type DeadLetterRoute, deadLetterQueueOf } from './rabbitmq-dead-letters.ts';
@@ -255,7 +258,7 @@ class RabbitMqConversion extends DefinitionsConverter {
     return this.#all('policies').flatMap((policy) => (policy.vhost === vhost ? [policy.item] : []));
   }
 
-  /** Defines a queue or, if it has bindings, a subscription for each. */
+  /** Defines a queue or, if it has bindings, a subscription for each of their exchanges. */
   #convertQueue(entry: ConvertedItem): void {
     const name = String(entry.item.name);
     const bindings = this.#bindings.get(`${entry.vhost}/${name}`) ?? [];
@@ -265,9 +268,11 @@ class RabbitMqConversion extends DefinitionsConverter {
     for (const note of notes) {
       this.#skip('queue', entry, note);
     }
-    const names = bindings.flatMap(({ filter }, index) => {
+    const filterSets = filterSetsOf(bindings.map(({ filter }) => filter));
+    const names = filterSets.flatMap((filters, index) => {
       const numbered = index === 0 ? name : `${name}.${index + 1}`;
-      return this.#defineNamed('subscription', entry, numbered, { filter, ...options }) ?? [];
+      const fields = { ...toFilterFields(filters), ...options };
+      return this.#defineNamed('subscription', entry, numbered, fields) ?? [];
     });
     const own = kind === 'queue' && this.#defineNamed(kind, entry, name, options);
     this.#queues.set(`${entry.vhost}/${name}`, {
@@ -276,11 +281,11 @@ class RabbitMqConversion extends DefinitionsConverter {
       names: own ? [own] : names,
       deadRoute,
     });
-    if (bindings.length > 1) {
+    if (filterSets.length > 1) {
       this.#skip(
         'queue',
         entry,
-        `A subscription has one filter, so its bindings become ${names.join(', ')}.`,
+        `A subscription has up to ${limits.subscriptionFiltersMax} filters of one topic, so its bindings become ${names.join(', ')}.`,
       );
     }
   }
@@ -516,6 +521,14 @@ class RabbitMqConversion extends DefinitionsConverter {
       }
     }
   }
+}
+
+/** Splits the filters of a queue's bindings into sets that each fit one subscription. */
+function filterSetsOf(filters: readonly string[]): string[][] {
+  const max = limits.subscriptionFiltersMax;
+  return [...Map.groupBy(filters, firstLevel).values()].flatMap((ofTopic) => [
+    ...Map.groupBy(ofTopic, (_, index) => Math.floor(index / max)).values(),
+  ]);
 }
 
 const covers = (pattern: string, name: string): boolean =>

@@ -5,7 +5,7 @@ export interface CommandField {
   readonly name: string;
   readonly label: string;
   readonly hint: string;
-  readonly kind: 'text' | 'secret' | 'multiline' | 'choice';
+  readonly kind: 'text' | 'secret' | 'multiline' | 'lines' | 'choice';
   readonly choices?: readonly string[] | undefined;
   /** The hint for each choice. It replaces `hint` while that choice is selected. */
   readonly choiceHints?: Readonly<Record<string, string>>;

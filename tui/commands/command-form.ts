@@ -202,6 +202,19 @@ const isFlag = (input: CommandInput): boolean =>
 const isList = (input: CommandInput): boolean =>
   'arity' in input ? input.arity === 'many' || input.arity === 'any' : input.repeatable === true;
 
+function textKindOf(input: CommandInput): CommandField['kind'] {
+  if (input.secret) {
+    return 'secret';
+  }
+  if (input.onePerLine) {
+    return 'lines';
+  }
+  return input.multiline || isList(input) ? 'multiline' : 'text';
+}
+
+/** The values in a field of the kind `lines`. An empty field has one empty value. */
+export const linesOf = (typed: string): string[] => typed.trim().split(/\s*\n\s*/);
+
 function fieldOf(name: string, input: CommandInput): CommandField {
   const {
     label = optionName(name).replaceAll('-', ' '),
@@ -214,13 +227,7 @@ function fieldOf(name: string, input: CommandInput): CommandField {
     name,
     label: label[0]!.toUpperCase() + label.slice(1),
     hint,
-    kind: choices
-      ? 'choice'
-      : input.secret
-        ? 'secret'
-        : input.multiline || isList(input)
-          ? 'multiline'
-          : 'text',
+    kind: choices ? 'choice' : textKindOf(input),
     choices,
     initial: input.initial ?? (isFlag(input) ? 'no' : ''),
     required:
@@ -278,6 +285,9 @@ function wordsOf(input: CommandInput, typed: string): string[] {
   }
   if (isFlag(input)) {
     return typed === 'yes' ? [typed] : [];
+  }
+  if (input.onePerLine) {
+    return linesOf(typed);
   }
   if (isList(input)) {
     return typed.trim().split(/[\s,]+/);

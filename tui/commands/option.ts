@@ -29,6 +29,8 @@ export interface FormHints {
   readonly group?: string | undefined;
   readonly required?: boolean;
   readonly multiline?: boolean;
+  /** Whether the form takes a list with one value in each line, so that values may have spaces. */
+  readonly onePerLine?: boolean;
   /** Whether the form hides the value, in its field and in the equivalent command line. */
   readonly secret?: boolean;
   /**

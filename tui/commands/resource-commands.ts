@@ -47,6 +47,19 @@ interface Variant {
   readonly examples?: readonly string[];
 }
 
+/** A setting that `update` changes although it is no option: the filters of a subscription. */
+interface OtherSetting<View> {
+  /** The setting's name in the command's summary. */
+  readonly noun: string;
+  readonly flags: OptionSet;
+  /** Converts the flags to fields of the request. Empty if none was given. */
+  read(options: NamedValues): object;
+  /** The present value, as a form shows it. */
+  typed(view: View): Readonly<Record<string, string>>;
+  /** Says what has changed, if anything has. */
+  changeText(before: View, after: View): string | undefined;
+}
+
 /**
  * Describes queues, subscriptions or topics, so that a command that they share is defined only
  * once.
@@ -64,7 +77,7 @@ export interface ResourceKind<View extends Resource = Resource> {
   /** Adds the facts for `info` that need a call of their own. */
   completed?(view: View, context: CommandContext): Promise<View>;
   readonly rm: Variant;
-  readonly update: Variant & { readonly table: OptionTable };
+  readonly update: Variant & { readonly table: OptionTable; readonly other?: OtherSetting<View> };
   calls(client: Chasqui): Previewable & {
     list(
       query: object,
@@ -227,9 +240,14 @@ export const info = (kind: ResourceKind) =>
 export const update = (kind: ResourceKind) =>
   defineCommand({
     name: `${kind.noun} update`,
-    summary: `Change options of a ${kind.word}`,
+    summary: `Change ${kind.update.other ? `${kind.update.other.noun} or ` : ''}options of a ${kind.word}`,
+    ...omitUndefined({ details: kind.update.details }),
     arguments: nameArgument(kind),
-    options: { ...flagsForUpdate(kind.update.table, kind.update.options), yes: lossFlag },
+    options: {
+      ...flagsForUpdate(kind.update.table, kind.update.options),
+      ...kind.update.other?.flags,
+      yes: lossFlag,
+    },
     examples: kind.update.examples ?? [`chasqui ${kind.noun} update ${kind.example} --lease 2m`],
     client: true,
     needs: needsPermission(kind, 'alter'),
@@ -240,9 +258,14 @@ export const update = (kind: ResourceKind) =>
       return lossQuestion(await deletionWarning(calls, nameIn(args), patch, call));
     },
     async current(args, { client, call }) {
-      const { options } = await kind.calls(await client()).info(nameIn(args), call);
+      const view = await kind.calls(await client()).info(nameIn(args), call);
+      const { options } = view;
       const access = kind.noun !== 'topic' && { access: accessOf(options) };
-      return { ...typedValues(kind.update.table, options), ...access };
+      return {
+        ...typedValues(kind.update.table, options),
+        ...access,
+        ...kind.update.other?.typed(view),
+      };
     },
     view: () =>
       text(({ name, options }: Resource) => {
@@ -254,7 +277,9 @@ export const update = (kind: ResourceKind) =>
         return `${kind.Word} ${name}: ${safeText(summary)}.`;
       }),
     async run({ args, options, context }) {
-      const patch = readFlags(kind.update.table, options);
+      const { table, other } = kind.update;
+      const otherFields = other?.read(options) ?? {};
+      const patch = { ...readFlags(table, options), ...otherFields };
       if (Object.keys(patch).length === 0) {
         throw usageError(
           context.screen ? 'No option was changed.' : 'Name an option to change, such as --ttl.',
@@ -266,7 +291,13 @@ export const update = (kind: ResourceKind) =>
       await confirmLoss(context, options.yes, () =>
         deletionWarning(calls, name, patch, context.call),
       );
-      return calls.update(name, patch, context.call);
+      const before = Object.keys(otherFields).length > 0 && (await calls.info(name, context.call));
+      const after = await calls.update(name, patch, context.call);
+      const changeText = before && other?.changeText(before, after);
+      if (changeText) {
+        context.note(changeText);
+      }
+      return after;
     },
   });
 

@@ -97,7 +97,7 @@ const messageKeys = {
 
 const formKeys = {
   newLine: { keys: ['ctrl-j', 'shift-enter', 'alt-enter'], meaning: 'Start a new line in a form' },
-  editor: { keys: ['ctrl-o'], meaning: 'Edit a payload in $EDITOR' },
+  editor: { keys: ['ctrl-o'], meaning: 'Edit the field in $EDITOR' },
   earlierPayload: { keys: ['ctrl-p'], meaning: 'Recall an earlier payload of this login' },
   laterPayload: { keys: ['ctrl-n'], meaning: 'Return to a later payload, or to your own text' },
 } as const;
@@ -187,7 +187,7 @@ const keysByLocation: Readonly<Record<string, readonly KeyMeaning[]>> = {
   'in a list of messages, and in a feed': ['saveAll'],
   'on a message or an address whose payload is not JSON': ['decode'],
   'on a new token or secret': ['showAlone'],
-  'in the payload of a form': ['newLine', 'editor'],
+  'in the payload or the filters of a form': ['newLine', 'editor'],
   'in a form that sends a message (p)': ['earlierPayload', 'laterPayload'],
 };
 

@@ -1,4 +1,10 @@
+import { limits } from '../../../proto/limits.ts';
 import { groupOptions } from '../../../proto/options.ts';
+import {
+  filtersOf,
+  filtersText,
+  toFilterFields,
+} from '../../../proto/shared/text/topics/subscription-filters.ts';
 import type { SeekResult, Subscription, SubscriptionStart } from '../../client/client.ts';
 import { deletionWarning } from '../../client/internal.ts';
 import { omitUndefined } from '../../operations/omit-undefined.ts';
@@ -18,10 +24,11 @@ import {
   withRuleSearch,
 } from '../groups/group-kind.ts';
 import { normalizeAddress } from '../messages/send-options.ts';
-import { flag, one } from '../option.ts';
+import { flag, many, one } from '../option.ts';
 import { confirmLoss, lossAnswer, lossFlag, lossQuestion } from '../option-change-loss-warning.ts';
 import { text } from '../print/output-view.ts';
 import { needsPermission } from '../resource-commands.ts';
+import { filterFormHints, filterSetting } from './filter-flag.ts';
 import { startOption } from './start-position.ts';
 
 /** The option flags of subscriptions. Forms leave out the options that only a queue can choose. */
@@ -47,16 +54,28 @@ export const subscriptionKind: GroupKind = {
   example: 'eu-orders',
   ls: groupList('sub'),
   completed: (view, context) => withRuleSearch(subscriptionKind, view, context),
-  update: { table: groupOptions, options: flags },
+  update: {
+    table: groupOptions,
+    options: flags,
+    other: filterSetting,
+    details: [
+      '--filter replaces all filters, so repeat the ones that stay. They must stay in their topic. The change applies to later messages, and the backlog stays.',
+      'You must be allowed to consume the old and the new filters, and the owner the new ones.',
+    ].join('\n'),
+    examples: [
+      'chasqui sub update eu-orders --lease 2m',
+      "chasqui sub update audit --filter 'shop/*/paid' --filter 'shop/*/refunded'",
+    ],
+  },
   rm: {},
   calls: (client) => client.subscriptions,
   group: (client, name) => client.subscription(name),
   table: groupTable<Subscription>('There are no subscriptions.', [
-    { title: 'FILTER', cell: ({ filter }) => filter },
+    { title: 'FILTER', cell: (view) => filtersText(filtersOf(view), 1) },
   ]),
   details: (view: Subscription) =>
     groupDetails(view, [
-      ['filter', view.filter],
+      ...filtersOf(view).map((filter) => ['filter', filter] as const),
       ['start', startText(view.start)],
       ['filling', view.filling ? 'yes, earlier messages are still being added' : undefined],
       ['seeking', view.seeking ? 'yes, a seek is still running' : undefined],
@@ -70,26 +89,28 @@ export const create = defineCommand({
   summary: 'Subscribe to the messages whose address matches a filter',
   details: [
     'Each matching subscription gets the message (fan-out). The wildcards * and + match exactly one level, and # any number. Quote the filter, or the shell expands it.',
-    'A filter that begins with a wildcard leaves out private topics, for admins too. A subscription to a private topic is private.',
-    'You cannot change the filter or the start later. If the subscription exists with the same filter and start, its options are updated.',
+    `Give up to ${limits.subscriptionFiltersMax} filters that begin with the same topic's name. A message that matches several is delivered once.`,
+    'A filter that begins with a wildcard must be the only one, and cannot be changed. It leaves out private topics, for admins too. A subscription to a private topic is private.',
+    'If the subscription exists with the same filters and start, its options are updated. To change the filters, use sub update.',
   ].join('\n'),
   arguments: {
     name: { ...one('Name of the subscription'), shownAs: 'sub' },
     filter: {
-      ...one('Addresses to match'),
-      hint: 'Such as orders/#; * is one level, # any number',
+      ...many('Addresses to match'),
+      ...filterFormHints,
     },
   },
   options: {
     start: { ...startOption, initial: 'latest' },
     ...flags,
-    ifNotExists: flag('If it exists, only compare its filter and the given options', {
+    ifNotExists: flag('If it exists, only compare its filters and the given options', {
       shellOnly: true,
     }),
     yes: lossFlag,
   },
   examples: [
     "chasqui sub create eu-orders 'orders/eu/#'",
+    "chasqui sub create payments 'shop/*/paid' 'shop/*/refunded'",
     "chasqui sub create audit '#' --start earliest",
     "chasqui sub create created '*/*/created' --start 2h --max-attempts 3",
   ],
@@ -102,12 +123,12 @@ export const create = defineCommand({
     return lossQuestion(await deletionWarning(subscriptions, name, patch, call));
   },
   view: () => text(subscribedText),
-  async run({ args: { name, filter }, options, context }) {
+  async run({ args: { name, filter: filters }, options, context }) {
     const { subscriptions } = await context.client();
     const { call } = context;
     const { ifNotExists, yes } = options;
     const request = {
-      filter: normalizeAddress(filter),
+      ...toFilterFields(filters.map(normalizeAddress)),
       ...omitUndefined({ start: options.start }),
       ...readFlags(groupOptions, options),
     };
@@ -115,7 +136,8 @@ export const create = defineCommand({
       await confirmLoss(context, yes, () => deletionWarning(subscriptions, name, request, call));
     }
     const made = await subscriptions.put(name, request, { ...call, ifNotExists });
-    if (!/[/*+#]/.test(filter)) {
+    const filter = filters[0]!;
+    if (filters.length === 1 && !/[/*+#]/.test(filter)) {
       context.note(
         `This leaves out messages with a path; ${quoteWord(`${filter}/#`)} matches all of ${filter}.`,
       );
@@ -133,9 +155,9 @@ export const create = defineCommand({
   },
 });
 
-function subscribedText({ name, filter, filling }: Subscription): string {
-  const more = filling ? ' Earlier messages are being added.' : '';
-  return `Subscription ${name} gets ${filter}.${more}`;
+function subscribedText(view: Subscription): string {
+  const more = view.filling ? ' Earlier messages are being added.' : '';
+  return `Subscription ${view.name} gets ${filtersText(filtersOf(view))}.${more}`;
 }
 
 type Sought = SeekResult & { readonly name: string };

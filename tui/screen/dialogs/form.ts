@@ -82,6 +82,8 @@ export function openForm(screen: Screen, spec: FormSpec): Page {
   return page;
 }
 
+const takesLines = ({ kind }: CommandField) => kind === 'multiline' || kind === 'lines';
+
 const drafts = () => new Map<string, FormValues>();
 const draftsMax = 20;
 const formWidth = 76;
@@ -113,7 +115,7 @@ class Form implements Pane {
       const value = draft?.[field.name] ?? this.#initial(field);
       this.#texts.set(
         field.name,
-        field.kind === 'multiline' || value.endsWith('/')
+        field.kind === 'multiline' || value.includes('\n') || value.endsWith('/')
           ? textFieldOf(value)
           : proposedField(value),
       );
@@ -179,10 +181,7 @@ class Form implements Pane {
     if (field.kind === 'choice') {
       this.#texts.set(field.name, textFieldOf(choose(field.choices ?? [], text.value, edit)));
     } else {
-      this.#texts.set(
-        field.name,
-        editField(text, field.kind === 'multiline' ? edit : oneLine(edit)),
-      );
+      this.#texts.set(field.name, editField(text, takesLines(field) ? edit : oneLine(edit)));
     }
   }
 
@@ -193,7 +192,7 @@ class Form implements Pane {
         key: 'newLine',
         label: 'new line',
         inFooter: true,
-        run: () => this.edit({ kind: 'insert', text: '\n' }),
+        run: () => this.#breakLine(),
       },
       { key: 'editor', label: 'editor', inFooter: true, run: () => this.#useEditor() },
     ];
@@ -213,7 +212,7 @@ class Form implements Pane {
       { key: 'down', label: 'down', run: () => this.#step('line-down', 1) },
       { key: 'up', label: 'up', run: () => this.#step('line-up', -1) },
       ...this.#recallActions(),
-      ...(this.#field.kind === 'multiline' ? multiline : []),
+      ...(takesLines(this.#field) ? multiline : []),
       { key: 'back', label: 'cancel', inFooter: true, run: () => this.#cancel() },
     ];
   }
@@ -283,6 +282,13 @@ class Form implements Pane {
     } else {
       this.edit({ kind: 'move', by });
     }
+  }
+
+  #breakLine(): void {
+    // A proposed text stays as the first line.
+    const { value, cursor } = this.#text(this.#field);
+    this.#texts.set(this.#field.name, { value, cursor });
+    this.edit({ kind: 'insert', text: '\n' });
   }
 
   async #useEditor(): Promise<void> {
@@ -438,18 +444,45 @@ function valueLines(
     );
     return [lineWidth(all) <= width + 2 ? all : [span(`← ${text.value} →`, 'title')]];
   }
+  const row = (shown: TextField, hasCursor: boolean): Line => {
+    const fixed = prefix
+      ? [span(truncateName(prefix(shown.value), Math.floor(width / 2)), 'muted')]
+      : [];
+    const typed = hasCursor ? fieldLine(shown, width - lineWidth(fixed)) : [span(shown.value)];
+    return [...fixed, ...typed];
+  };
+  if (kind === 'lines') {
+    return listRows(text, isCurrent, row);
+  }
   if (kind !== 'multiline') {
     const shown = kind === 'secret' ? { ...text, value: '•'.repeat(text.value.length) } : text;
-    const fixed = prefix
-      ? [span(truncateName(prefix(text.value), Math.floor(width / 2)), 'muted')]
-      : [];
-    const typed = isCurrent ? fieldLine(shown, width - lineWidth(fixed)) : [span(shown.value)];
-    return [[...fixed, ...typed]];
+    return [row(shown, isCurrent)];
   }
   const start = wrapText(text.value.slice(0, 8 * width), width - 1).map((row) => [span(row.text)]);
   const height = name === 'payload' ? clamp(start.length, 4, 7) : Math.min(start.length, 3);
   const lines = isCurrent ? fieldLines(text, width, height) : start;
   return Array.from({ length: height }, (_, row) => lines[row] ?? []);
+}
+
+/** The most values that a field of the kind `lines` shows at once. */
+const listRowsMax = 4;
+
+/** Draws each line of a text in a row. A long list scrolls, and says which lines it shows. */
+function listRows(
+  text: TextField,
+  isCurrent: boolean,
+  row: (line: TextField, hasCursor: boolean) => Line,
+): Line[] {
+  const lines = text.value.split('\n');
+  const beforeCursor = text.value.slice(0, text.cursor).split('\n');
+  const cursorLine = isCurrent ? beforeCursor.length - 1 : -1;
+  const cursor = beforeCursor.at(-1)!.length;
+  const top = clamp(cursorLine - listRowsMax / 2, 0, Math.max(0, lines.length - listRowsMax));
+  const rows = lines
+    .slice(top, top + listRowsMax)
+    .map((value, index) => row({ ...text, value, cursor }, top + index === cursorLine));
+  const position = span(`lines ${top + 1} to ${top + rows.length} of ${lines.length}`, 'muted');
+  return lines.length > listRowsMax ? [...rows, [position]] : rows;
 }
 
 /**

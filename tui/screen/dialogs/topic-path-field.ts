@@ -5,19 +5,19 @@ import {
   reservedTopic,
   topicOfName,
 } from '../../../proto/shared/text/topics/mqtt-names.ts';
-import { FieldError } from '../../commands/command-form.ts';
+import { FieldError, linesOf } from '../../commands/command-form.ts';
 import { type FormField, formField } from './form.ts';
 
 const hints = {
   address: 'Optional path within the topic, like eu/created',
-  filter: 'The paths to match, like eu/#; * is one level, # any number',
+  filter: 'The paths to match, like eu/#, one in each line; * is one level, # any number',
 };
 const mqttHint = 'An MQTT name that does not begin with a topic, like /devices/1';
 
 /** A form field that stands in for a command's argument of the same name. */
 export interface TopicPathField extends FormField {
   readonly topic: string;
-  /** Builds the whole address or filter from the typed path. @throws FieldError */
+  /** Builds the whole address, or the filters, from the typed paths. @throws FieldError */
   complete(typed: string): string;
 }
 
@@ -30,8 +30,7 @@ export function topicPathField(name: keyof typeof hints, suggested: string): Top
   const hasSeparator = (path: string) => !isMqtt && path.trimStart().startsWith('/');
   const prefix = (path: string) => (hasSeparator(path) ? topic : `${topic}/`);
 
-  const complete = (typed: string): string => {
-    const path = typed.trim();
+  const completePath = (path: string): string => {
     if (isMqtt) {
       mustBeReservedName(name, path);
     }
@@ -45,7 +44,8 @@ export function topicPathField(name: keyof typeof hints, suggested: string): Top
     ...formField(name, 'Path', hint, { initial, required: false }),
     topic,
     prefix,
-    complete,
+    kind: name === 'filter' ? 'lines' : 'text',
+    complete: (typed) => linesOf(typed).map(completePath).join('\n'),
   };
 }
 

@@ -1,3 +1,5 @@
+import { filtersOf } from '../../../proto/shared/text/topics/subscription-filters.ts';
+import type { Chasqui, FeedOptions, Subscription } from '../../client/client.ts';
 import { hasErrorCode } from '../../operations/has-error-code.ts';
 import { thousandsText, zoneSuffix } from '../../text/number-text.ts';
 import { errorText } from '../broker-connection.ts';
@@ -12,7 +14,21 @@ import { MessageList, messageColumns, skippedText } from './message-list.ts';
 import { messageMatcher, type ShownMessage, toMessage } from './message-model.ts';
 import { editAction } from './repair-actions.ts';
 
-type FeedSource = { readonly queue: string } | { readonly filter: string };
+type FeedSource =
+  { readonly queue: string } | { readonly subscription: string } | { readonly filter: string };
+
+/** The feed of a subscription's filter. A single filter needs no permission to the subscription. */
+export const subscriptionSource = (group: Subscription): FeedSource =>
+  filtersOf(group).length === 1 ? { filter: group.filter } : { subscription: group.name };
+
+function openSource(client: Chasqui, source: FeedSource, options: FeedOptions) {
+  if ('filter' in source) {
+    return client.feed(source.filter, options);
+  }
+  return 'queue' in source
+    ? client.queue(source.queue).feed(options)
+    : client.subscription(source.subscription).feed(options);
+}
 
 export function openFeed(screen: Screen, source: FeedSource): void {
   screen.open(new Feed(screen, source));
@@ -66,11 +82,12 @@ class Feed implements Page {
 
   constructor(screen: Screen, source: FeedSource) {
     this.#screen = screen;
-    const name = 'queue' in source ? source.queue : source.filter;
+    const name = Object.values(source)[0]!;
+    const hasManyTopics = 'filter' in source && spansTopics(source.filter);
     const address =
       'queue' in source
         ? []
-        : [spansTopics(source.filter) ? messageColumns(screen).address : pathColumn(screen)];
+        : [hasManyTopics ? messageColumns(screen).address : pathColumn(screen)];
     this.#list = new MessageList(screen, {
       title: `Live feed of ${name}`,
       noun: 'message',
@@ -149,11 +166,7 @@ class Feed implements Page {
         this.#skipped += count;
       },
     };
-    const feed =
-      'queue' in source
-        ? client.queue(source.queue).feed(options)
-        : client.feed(source.filter, options);
-    for await (const message of feed) {
+    for await (const message of openSource(client, source, options)) {
       const second = Math.floor(message.publishedAt.getTime() / 1000);
       this.#perSecond.set(second, (this.#perSecond.get(second) ?? 0) + 1 + (skipped || 0));
       this.#arrived.push(Object.assign(toMessage(message.toJSON()), { skipped }));
@@ -239,7 +252,7 @@ async function latestOf(
   signal: AbortSignal,
 ): Promise<ShownMessage[]> {
   const limit = latestMax;
-  if ('queue' in source) {
+  if (!('filter' in source)) {
     return (await client.latestMessages({ ...source, limit }, { signal })).messages.map(toMessage);
   }
   const { filter } = source;

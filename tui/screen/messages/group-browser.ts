@@ -1,3 +1,4 @@
+import { filtersOf, filtersText } from '../../../proto/shared/text/topics/subscription-filters.ts';
 import type { BrowseState, Queue, Subscription } from '../../client/client.ts';
 import { commaCountText, thousandsText, zoneSuffix } from '../../text/number-text.ts';
 import { advisedPostpone, advisedRetry } from '../diagnosis/advised-actions.ts';
@@ -7,7 +8,7 @@ import type { ScreenAction } from '../page.ts';
 import { commandAction } from '../run-command-form.ts';
 import type { Screen } from '../screen.ts';
 import { openDeadLetters } from './dead-letters.ts';
-import { feedAction } from './feed-page.ts';
+import { feedAction, subscriptionSource } from './feed-page.ts';
 import { type HeldLeases, heldLeasesOf } from './held-leases.ts';
 import { requireMayConsume } from './live-consume-page.ts';
 import { isFlowing, LiveMessages } from './live-messages.ts';
@@ -440,7 +441,7 @@ export function watchActions(
     }),
     feedAction(
       screen,
-      selected && 'filter' in selected ? { filter: selected.filter } : { queue: name },
+      selected && 'filter' in selected ? subscriptionSource(selected) : { queue: name },
     ),
   ];
 }
@@ -463,7 +464,7 @@ function emptyTexts(
     ready: [
       'No message is ready.',
       'filter' in group
-        ? `Messages that are published to ${group.filter} arrive here.`
+        ? `Messages that are published to ${filtersText(filtersOf(group))} arrive here.`
         : 'p  send one',
       ...(counts.dead ? [`D  repair ${commaCountText(counts.dead, 'dead letter')}`] : []),
     ],

@@ -4,6 +4,10 @@
 import { groupOptions } from '../../../../proto/options.ts';
 import { failureCauses } from '../../../../proto/shared/diagnosis/comparison/missing-comparison.ts';
 import { formatRunTime } from '../../../../proto/shared/diagnosis/format-text.ts';
+import {
+  filtersOf,
+  filtersText,
+} from '../../../../proto/shared/text/topics/subscription-filters.ts';
 import type { Chasqui, Consumer } from '../../../client/client.ts';
 import type { ListedByNoun } from '../../../operations/fetch-resource-overview.ts';
 import { unsettledCount } from '../../../operations/unsettled-count.ts';
@@ -76,6 +80,7 @@ import {
   resourcePage,
 } from '../resource-page.ts';
 import { accessAction } from './access-page.ts';
+import { filtersCell } from './filters-cell.ts';
 import { changedOptionFacts } from './resource-details.ts';
 
 export type GroupNoun = 'queue' | 'sub';
@@ -163,7 +168,7 @@ export function groupColumns(screen: Screen, hasFilter: boolean): ListColumn<Lis
     title: 'filter',
     cut: 'end',
     drop: 2,
-    text: (group) => ('filter' in group ? group.filter : ''),
+    text: (group) => ('filter' in group ? filtersCell(group) : ''),
   };
   const ready = (group: ListedGroup): string =>
     isFull(group) && group.options.maxLength > 0
@@ -418,7 +423,7 @@ function groupDetails(screen: Screen, group: ListedGroup, width: number): Resour
         : []),
       ...(meanRunMs === undefined ? [] : [`run time ${formatRunTime(meanRunMs)}`]),
       ...(sendToAck ? [`send to ack: ${ackTimeText(sendToAck)}`] : []),
-      ...('filter' in group ? [`filter ${group.filter}`] : []),
+      ...('filter' in group ? [filtersFact(filtersOf(group))] : []),
       ...changedOptionFacts(groupOptions, withoutAccess(options)),
       `size ${statOrUnknown(group, bytesText(bytes))}`,
       `owner ${owner}`,
@@ -426,6 +431,11 @@ function groupDetails(screen: Screen, group: ListedGroup, width: number): Resour
     table: () => consumerLines(screen, group, width),
   };
 }
+
+const filtersFact = (filters: readonly string[]): string =>
+  filters.length === 1
+    ? `filter ${filters[0]}`
+    : `${filters.length} filters: ${filtersText(filters)}`;
 
 function consumerLines(screen: Screen, group: ListedGroup, width: number): Line[] {
   if (group.consumers + group.counts.leased === 0) {

@@ -24,6 +24,7 @@ import { type CommandUse, commandAction } from '../../run-command-form.ts';
 import type { Screen, ScreenView } from '../../screen.ts';
 import { paragraph } from '../../terminal/styled-line.ts';
 import { addressTreeLines } from '../addresses/address-tree-page.ts';
+import { filtersCell } from '../queues/filters-cell.ts';
 import { changedOptionFacts, isCluster } from '../queues/resource-details.ts';
 import {
   createAction,
@@ -168,6 +169,7 @@ function feedCommands(screen: Screen, typed: string): ScreenAction[] {
 interface Reader {
   readonly name: string;
   readonly filter: string;
+  readonly filtersCell: string;
   readonly waiting: number;
 }
 
@@ -187,6 +189,7 @@ function readersOf(screen: Screen, { name, options }: Topic): Reader[] | undefin
         rows: subscriptions.map((sub) => ({
           name: sub.name,
           filter: sub.filter,
+          filtersCell: filtersCell(sub),
           waiting: unsettledCount(sub),
         })),
         cursor,
@@ -233,7 +236,7 @@ function receiversText(
 
 const readerColumns: readonly ListColumn<Reader>[] = [
   nameColumn(({ name }) => name, { title: 'subscription' }),
-  { title: 'filter', cut: 'end', text: ({ filter }) => filter },
+  { title: 'filter', cut: 'end', text: (reader) => reader.filtersCell },
   countColumn('backlog', ({ waiting }) => waiting),
 ];
 

@@ -2,6 +2,7 @@ import type { ColumnName } from './columns.ts';
 import type { Row } from './row.ts';
 import { deadTo, queueMove } from './rows/dead-letters.ts';
 import { feed } from './rows/feeds.ts';
+import { changedFilters } from './rows/filters.ts';
 import { longestWait, namedJobs, uniqueIds } from './rows/jobs.ts';
 import { deletedMatches, postponedRows } from './rows/matches.ts';
 import { mqttSession, mqttShare, wildcardShare } from './rows/mqtt.ts';
@@ -16,6 +17,7 @@ export const rows: readonly Row[] = [
   orderedQueue,
   limitPerKey,
   subscription,
+  changedFilters,
   results,
   keptResults,
   uniqueIds,

@@ -308,6 +308,25 @@ export const featureMutants: readonly Mutant[] = [
     killer: { test: 'user-quotas.test' },
   },
   {
+    name: 'filters: narrowing reopens a revoked backlog',
+    find: '[...filtersOf(record), ...(record.formerFilters ?? [])]',
+    replace: 'filtersOf(record)',
+    killer: { test: 'permissions/changed-filters.test' },
+  },
+  {
+    name: 'filters: a former filter is forgotten while a dead letter has it',
+    find: '[group.returned, group.scheduled, group.dead]',
+    file: 'holds-earlier-messages',
+    replace: '[group.returned, group.scheduled]',
+    killer: { test: 'permissions/changed-filters.test' },
+  },
+  {
+    name: 'filters: the owner need not be allowed to read new ones',
+    find: 'const owner = ownerAsActor(catalog, before);',
+    replace: 'const owner = ownerAsActor(catalog, { ...before, owner: actor.user });',
+    killer: { test: 'permissions/changed-filters.test' },
+  },
+  {
     name: 'webhooks: one refused message stops the others',
     find: 'const isProbe = this.outage !== undefined && sentAt >= this.resumeAt;',
     replace: 'const isProbe = false;',

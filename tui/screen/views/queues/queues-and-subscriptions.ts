@@ -433,9 +433,7 @@ function groupDetails(screen: Screen, group: ListedGroup, width: number): Resour
 }
 
 const filtersFact = (filters: readonly string[]): string =>
-  filters.length === 1
-    ? `filter ${filters[0]}`
-    : `${filters.length} filters: ${filtersText(filters)}`;
+  `${filters.length === 1 ? 'filter' : 'filters'} ${filtersText(filters, 2)}`;
 
 function consumerLines(screen: Screen, group: ListedGroup, width: number): Line[] {
   if (group.consumers + group.counts.leased === 0) {

@@ -1,5 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { connect } from '../client/client.ts';
 import { type CommandRig, withCommands } from './test/with-commands.ts';
 
 const warning = 'This change deletes 1 message of the queue orders.';
@@ -43,6 +44,28 @@ test('a command that would delete messages changes nothing until the user agrees
       const { exitCode, err } = await run(`${command} --yes`);
       assert.equal([exitCode, err.startsWith('Warning: This change deletes')], [0, true], err);
     }
+  }));
+
+test('a shorter or removed --keep-results needs consent once the queue has results', () =>
+  withCommands(async ({ run }) => {
+    await run('queue create done --keep-results 3d');
+    assert.is((await run('queue update done --keep-results 2d')).exitCode, 0);
+    await using ana = await connect({ context: 'ana' });
+    await ana.queue('done').send({ payload: 1 });
+    await (await ana.queue('done').receiveBatch())[0]!.ack({ result: 2 });
+
+    for (const command of [
+      'queue update done --keep-results 1d',
+      'queue update done --keep-results default',
+      'defs apply -',
+    ]) {
+      const { exitCode, err } = await run(command, { stdin: 'queues: [{ name: done }]' });
+      assert.is(exitCode, 2, command);
+      assert.match(err, /shortens how long the queue done keeps 1 result.*add --yes/);
+    }
+
+    const { rows } = await run('queue update done --keep-results default --yes');
+    assert.is(rows[0].options.keepResultsMs, undefined);
   }));
 
 test('a change that deletes nothing needs no consent', () =>

@@ -266,32 +266,25 @@ test('redrive and resend warn before they repeat a job whose id was since acked 
     assert.match((await run('queue redrive own')).err, '1 job of own will run again.');
   }));
 
-test('queue why says that the size of the history has ended kept ids, and only for their queue', () =>
+test('another queue that fills the history ends no result and no kept id', () =>
   withQueues(
     async ({ run, ana, directory }) => {
       await run(`login --data ${directory}/data --context admin`);
       await run('cluster settings --history-bytes 8MiB --yes --context admin');
       await run('context use ana');
-      await run('queue create idle --dedup-until end --keep-acked-ids');
-      await sendAsBob(job);
+      const { id } = await sendAsBob(job);
       await (await ana.queue('q').receiveBatch())[0]!.ack({ result: 1 });
-      const causesOf = async (queue: string) =>
-        (await run(`queue why ${queue}`)).rows.map(({ cause }) => cause);
-      assert.not((await causesOf('q')).includes('kept_ids_cut'));
+      const plain = await ana.queue('q').send({ payload: 2 });
+      await (await ana.queue('q').receiveBatch())[0]!.ack();
 
-      await waitUntil('the kept id has ended', async () => {
+      await waitUntil('the history has lost the later job', async () => {
         await ana.queue('dlq').send({ payload: 'x'.repeat(2 ** 20) });
-        return (await ana.queue('q').find(job.dedupId)) === undefined;
+        return (await run(`message status ${plain.id}`)).err.includes('too old');
       });
-      const { out } = await run('queue why q', onTerminal);
-      assert.match(
-        out,
-        /The ids of finished jobs were kept for only \S+, because the history reached --history-bytes/,
-      );
-      assert.not((await causesOf('idle')).includes('kept_ids_cut'));
 
-      await run('queue update q --keep-acked-ids no');
-      assert.not((await causesOf('q')).includes('kept_ids_cut'));
+      assert.is((await run(`queue find q ${job.dedupId} --context bob`)).rows[0].result, 1);
+      assert.is((await sendAsBob(job)).id, id);
+      assert.not.match((await run('queue why q')).out, '_cut');
     },
     { partitions: 1 },
   ));

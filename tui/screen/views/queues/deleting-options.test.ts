@@ -20,4 +20,19 @@ test('the form of options asks before it deletes messages, and Enter alone retur
     assert.is(await ttlOf(), 2_000);
   }));
 
+test('the form sets the time of results, and asks before an empty field shortens it', () =>
+  withScreen({ view: 'queues' }, async (ui, client) => {
+    const timeOf = async () => (await client.queues.info('orders')).options.keepResultsMs;
+    await client.queues.create({ name: 'orders' });
+    await client.queue('orders').send({ payload: 1 });
+    await (await client.queue('orders').receiveBatch())[0]!.ack({ result: 2 });
+    await ui.press('<ctrl-r>:queue update --keep-results<enter>2d<enter>');
+    assert.is(await timeOf(), 172_800_000);
+
+    const question = await ui.press(':queue update --keep-results<enter><ctrl-u><enter>');
+    assert.match(question, /shortens how long the queue orders keeps.*▸ Cancel/s);
+    await ui.press('<down><enter>');
+    assert.is(await timeOf(), undefined);
+  }));
+
 test.run();

@@ -134,7 +134,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'The {{ $labels.kind }} {{ $labels.name }} is late: messages wait longer than --late-after allows. chasqui why names the cause.'
-          causes: falling_behind no_consumers paused dead_letters_full on_hold rate_limited key_at_limit blocked_key deadlock webhook_waiting sick_node
+          causes: falling_behind no_consumers paused dead_letters_full on_hold rate_limited key_rate_limited key_at_limit blocked_key deadlock webhook_waiting sick_node
           runbook: docs/troubleshooting.md#a-queue-is-late
       - alert: ChasquiQueueFailing
         expr: max by (kind, name) (max_over_time(chasqui_queue_trouble{cause=~"failing|lease_too_short|webhook_down"}[1m]))
@@ -153,12 +153,12 @@ groups:
           causes: full expiring messages_lost
           runbook: docs/troubleshooting.md#a-message-is-missing-or-arrives-twice
       - alert: ChasquiQueueNeedsAttention
-        expr: max by (kind, name, cause) (max_over_time(chasqui_queue_trouble{cause=~"webhook_stopped|dead_not_moved|dead_letters_wait|dead_letters_filling|blocked_key|held_too_long|dedup_full|kept_ids_cut|results_cut"}[1m]))
+        expr: max by (kind, name, cause) (max_over_time(chasqui_queue_trouble{cause=~"webhook_stopped|dead_not_moved|dead_letters_wait|dead_letters_filling|blocked_key|held_too_long|key_rates_cut|dedup_full|kept_ids_cut|results_cut"}[1m]))
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: 'The {{ $labels.kind }} {{ $labels.name }} has the problem {{ $labels.cause }}. chasqui why gives advice.'
-          causes: webhook_stopped dead_not_moved dead_letters_wait dead_letters_filling blocked_key held_too_long dedup_full kept_ids_cut results_cut
+          causes: webhook_stopped dead_not_moved dead_letters_wait dead_letters_filling blocked_key held_too_long key_rates_cut dedup_full kept_ids_cut results_cut
           runbook: docs/rules/why.md#causes
       - alert: ChasquiBrokerNeedsAttention
         expr: max by (cause, node) (max_over_time(chasqui_broker_trouble{cause=~"node_overloaded|memory_used_up|replica_stalled|zone_risk|zone_missing|coordinator_zone_risk|program_logins_fail|permission_refused"}[1m]))

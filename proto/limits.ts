@@ -193,6 +193,10 @@ export const limits = {
   sliceMax: 1_000,
   /** Leases per partition that survive a planned leader change. */
   handedOverMax: 100_000,
+  /** Keys per partition whose deliveries count towards `ratePerKey`. */
+  ratedKeysMax: 1_000_000,
+  /** The most recently used of these keys, which survive a planned leader change. */
+  handedOverKeysMax: 100_000,
   waitersPerGroupMax: 10_000,
   /**
    * Producers that a partition remembers for deduplication. The oldest are evicted, as are keys and

@@ -232,6 +232,17 @@ export const groupOptions = {
     details:
       'The period is at most 31d. Retries count as deliveries. 0 or an empty text removes the limit. Needs a single partition',
   },
+  ratePerKey: {
+    type: 'text',
+    max: 15,
+    placeholder: 'rate',
+    level: 12,
+    singlePartition: true,
+    heading: 'Limits',
+    summary: 'Delivery limit of each key, such as 100/h',
+    details:
+      'The period is at most 31d. Retries count as deliveries, and messages without a key have no limit. 0 or an empty text removes the limit. Needs delivery that is fair by key, and turns that on at creation. Needs a single partition',
+  },
   maxLeased: {
     type: 'integer',
     min: 0,
@@ -325,9 +336,18 @@ export const groupOptions = {
   },
 } as const satisfies OptionTable;
 
+/** The options whose value is a rate. The text `0` removes one, like an empty text. */
+export const rateOptions = ['rate', 'ratePerKey'] as const;
+
+/** The first of these options that limits each key, and so needs `fairBy`. */
+export function keyLimitAmong(options: object): string | undefined {
+  const isOn = (value: unknown) => Boolean(value) && value !== '0';
+  return ['maxLeasedPerKey', 'ratePerKey'].find((name) => isOn(Reflect.get(options, name)));
+}
+
 /** Adds the options that the given ones imply for a new queue or subscription. */
 export function withImpliedOptions<Given extends object>(given: Given): Given {
-  return Reflect.get(given, 'maxLeasedPerKey') ? { fairBy: 'key', ...given } : given;
+  return keyLimitAmong(given) ? { fairBy: 'key', ...given } : given;
 }
 
 export type Labels = Readonly<Record<string, string>>;

@@ -75,6 +75,7 @@ export const fieldForms: Readonly<Record<string, keyof typeof forms>> = {
   ordered: 'value',
   fairBy: 'value',
   rate: 'value',
+  ratePerKey: 'value',
   maxLeased: 'value',
   maxLeasedPerKey: 'value',
   maxHoldMs: 'value',

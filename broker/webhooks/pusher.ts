@@ -175,7 +175,7 @@ export class WebhookPusher {
     }
     // A rate may make the next message due later. Giving it back for lack of a slot would waste its
     // share of the rate.
-    const hasRate = Boolean(record.options.rate);
+    const hasRate = Boolean(record.options.rate || record.options.ratePerKey);
     const slots = await pool.take(this.#holder, hasRate ? 1 : max, this.#wait.signal);
     if (slots.length === 0) {
       return;
@@ -334,7 +334,9 @@ export class WebhookPusher {
     const health = this.#health;
     const request = {
       sentAt: runtime.steadyNow,
-      isLimited: Boolean(options.rate || options.maxLeased || options.maxLeasedPerKey),
+      isLimited: Boolean(
+        options.rate || options.ratePerKey || options.maxLeased || options.maxLeasedPerKey,
+      ),
     };
     const response = await this.#post(delivery, slot, timeoutMs);
     if (response === undefined) {

@@ -333,13 +333,13 @@ export class GroupDispatcher {
     return free.filter((one) => !kept.includes(one));
   }
 
-  /** Puts back the messages whose key was held, or has got other leases, while they were read. */
+  /** Puts back the messages whose key has reached a limit or was held while they were read. */
   #withinKeyLimits(
     taken: readonly PickedMessage[],
     context: DispatchContext,
   ): readonly PickedMessage[] {
-    const { maxLeasedPerKey, maxHoldMs } = this.group.definition;
-    if (!maxLeasedPerKey && !maxHoldMs && !this.leases.cancelled) {
+    const { maxLeasedPerKey, ratePerKey, maxHoldMs } = this.group.definition;
+    if (!maxLeasedPerKey && !ratePerKey && !maxHoldMs && !this.leases.cancelled) {
       return taken;
     }
 
@@ -374,6 +374,10 @@ export class GroupDispatcher {
     );
 
     context.rateLimits.delivered(this.group, given, now);
+    if (this.group.definition.ratePerKey !== undefined) {
+      const messages = taken.slice(0, given).map(({ candidate }) => candidate);
+      context.rateLimits.keys.delivered(this.group, messages, now);
+    }
     this.#picker.delivered(taken, given, now);
     return given;
   }

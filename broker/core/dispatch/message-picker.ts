@@ -116,6 +116,7 @@ export class MessagePicker {
 
   /** Picks as many messages as the consumers want and the limits allow. */
   pick(context: DispatchContext): PickResult | undefined {
+    context.rateLimits.keys.resumeOpened(this.#group, context.now);
     const isHeld = context.rateLimits.holds.has(this.#group.id, wholeGroup, context.now);
     const wanted = Math.min(
       this.#demand(context.now),

@@ -452,7 +452,7 @@ export class DataPartitionState implements StateMachine {
     this.groups.set(group.id, group);
     this.incidents.classify(group);
     this.#classify(group);
-    if (group.leaseHandover.hasLeases) {
+    if (group.leaseHandover.isPending) {
       this.leasing.add(group);
     }
     this.#subscriptions.add(group);
@@ -561,7 +561,7 @@ export class DataPartitionState implements StateMachine {
     for (const group of this.leasing) {
       this.#dirty.add(group.id);
       group.leaseHandover.adopt();
-      if (!group.leaseHandover.hasLeases) {
+      if (!group.leaseHandover.isPending) {
         this.leasing.delete(group);
       }
     }

@@ -1,4 +1,9 @@
-import type { ILeaseState, ILeases, IRuleWindow } from '../../../proto/log/protobuf-types.ts';
+import type {
+  IKeyWindow,
+  ILeaseState,
+  ILeases,
+  IRuleWindow,
+} from '../../../proto/log/protobuf-types.ts';
 
 /**
  * The leases and recent deliveries of one group, as a leader logs them before a planned leader
@@ -19,12 +24,15 @@ export class HandedOverLeases {
   recentDeliveries: readonly number[] = [];
   /** The rate windows of the rules of postponement. */
   ruleWindows: readonly IRuleWindow[] = [];
+  /** The rate windows of the keys. They can be large, so the leader that takes them removes them. */
+  keyWindows: readonly IKeyWindow[] = [];
 
-  get hasLeases(): boolean {
-    return this.handedOver.length + this.adopted.length > 0;
+  /** Whether a new leader has something to take over when it begins to serve. */
+  get isPending(): boolean {
+    return this.handedOver.length + this.adopted.length + this.keyWindows.length > 0;
   }
 
-  record({ leases, isFirst, recentDeliveries, ruleWindows }: ILeases): void {
+  record({ leases, isFirst, recentDeliveries, ruleWindows, keyWindows }: ILeases): void {
     if (recentDeliveries?.length) {
       this.recentDeliveries = recentDeliveries;
     }
@@ -32,6 +40,7 @@ export class HandedOverLeases {
       this.ruleWindows = ruleWindows;
     }
     this.handedOver = [...(isFirst ? [] : this.handedOver), ...(leases ?? [])];
+    this.keyWindows = (isFirst ? [] : this.keyWindows).concat(keyWindows ?? []);
   }
 
   /**

@@ -67,6 +67,8 @@ export interface PartitionLimits {
   readonly deadMax: number;
   /** The number of scheduled messages of a group from which no more are postponed. */
   readonly postponedMax?: number;
+  /** The most keys whose deliveries count towards `ratePerKey`. */
+  readonly ratedKeysMax?: number;
   /**
    * The most messages in one batch of bulk work, such as expiry. It keeps a batch at about a
    * millisecond.
@@ -121,7 +123,7 @@ export class LeaderContext implements DispatchContext {
   readonly attempts = new AttemptHistory();
   readonly heldJobs = new JobsOnHold();
   readonly timings = new PartitionTimings();
-  readonly rateLimits = new RateLimits();
+  readonly rateLimits: RateLimits;
   readonly bottleneckTracker = new BottleneckTracker();
   readonly leaseCounter = new LeaseCounter();
   readonly gates = new Map<number, AdmissionGate>();
@@ -170,6 +172,7 @@ export class LeaderContext implements DispatchContext {
     this.senderRule = senderRule;
     this.drawTermNonce = drawTermNonce;
     this.catalog = sizes.catalog;
+    this.rateLimits = new RateLimits(sizes.ratedKeysMax);
     this.deadMax = deadMax;
     this.sliceMax = sliceMax;
     this.sliceBudget = sliceMax;

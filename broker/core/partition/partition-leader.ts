@@ -32,6 +32,7 @@ import type {
   PartitionInput,
   PlannedLeaderChange,
 } from './input-and-effect-types.ts';
+import { KeyRateUpkeep } from './key-rate-upkeep.ts';
 import { LeaderContext, type PartitionLimits } from './leader-context.ts';
 import type { LeaderPart } from './leader-part.ts';
 import { LeaseAdoption } from './leases/lease-adoption.ts';
@@ -78,6 +79,7 @@ function createParts(
     deadExpiry,
     publishing,
     runs: new ScheduleRunner(leader, overflow, publishing),
+    keyRates: new KeyRateUpkeep(leader),
     receiving: new ReceiveHandler(leader, staging),
     tokens: new LeaseAdoption(leader, (input) =>
       settleLeases(leader, input, publishing.isDiskFull),

@@ -116,7 +116,7 @@ function throughputOf(leader: LeaderContext, group: DeliveryGroup, expiring: num
   const byRate = timeByRate(leader, group, overtakingPerMs);
   const matchMs = jobMs / Math.max(shareMin, 1 - overtakingPerMs * jobMs);
   // The longest key may be the last one to begin.
-  const keyMs = longestLine(group, expiring) * runMs;
+  const keyMs = longestKeyMs(leader, group, expiring, runMs);
 
   // The freed messages may all have one key. So their number doubles while workers are there.
   const supplied = Math.max(0, group.returned.unpostponed - leased);
@@ -145,10 +145,15 @@ function timeByRate(
   return (count) => Math.ceil((count - allowedNow) / inPeriod) * rate.periodMs;
 }
 
-/** The most jobs of one key that must run one after another. 0 if keys limit nothing. */
-function longestLine(group: DeliveryGroup, expiring: number): number {
-  const { ordered, maxLeasedPerKey } = group.definition;
-  if (ordered !== 'key' && maxLeasedPerKey === undefined) {
+/** The longest time that the limits of a key need for its jobs. 0 if keys limit nothing. */
+function longestKeyMs(
+  { rateLimits, now }: LeaderContext,
+  group: DeliveryGroup,
+  expiring: number,
+  runMs: number,
+): number {
+  const { ordered, maxLeasedPerKey, ratePerKey } = group.definition;
+  if (ordered !== 'key' && maxLeasedPerKey === undefined && ratePerKey === undefined) {
     return 0;
   }
 
@@ -165,10 +170,13 @@ function longestLine(group: DeliveryGroup, expiring: number): number {
   });
 
   const sampled = Map.groupBy(keys.filter(Boolean), (key) => key);
-  const lengths = Array.from(sampled, ([key, { length }]) =>
-    ordered === 'key' ? group.index!.order.lengthOf(key) : ((length - 1) * step) / maxLeasedPerKey!,
-  );
-  return Math.max(0, ...lengths);
+  const slots = ordered === 'key' ? 1 : (maxLeasedPerKey ?? Number.POSITIVE_INFINITY);
+  const times = Array.from(sampled, ([key, { length }]) => {
+    const count = ordered === 'key' ? group.index!.order.lengthOf(key) : (length - 1) * step;
+    const byRate = rateLimits.keys.timeFor(group, key, count + 1, now);
+    return Math.max((count / slots) * runMs, byRate);
+  });
+  return Math.max(0, ...times);
 }
 
 /** The mean time for which these jobs have run. 0 if there is none. */

@@ -2,7 +2,7 @@ import { limits } from '../../../proto/limits.ts';
 import type { IRuleWindow } from '../../../proto/log/protobuf-types.ts';
 import { parseRate } from '../../../proto/shared/text/parse-rate.ts';
 import type { LeaseTable } from '../dispatch/leases/lease-table.ts';
-import { type Rate, RateWindow } from '../dispatch/limits/rate-limits.ts';
+import { type Rate, RateWindow } from '../dispatch/limits/rate-window.ts';
 import type { PostponeRule } from './stored-postpone-rule.ts';
 
 /** The deliveries of other messages for which one match is due, after the time of its rule. */

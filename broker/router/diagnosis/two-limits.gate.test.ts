@@ -35,6 +35,11 @@ const limits: Record<
     loose: { options: { rate: '6/s' } },
     lift: (_, rig) => update(rig, { rate: '100/s' }),
   },
+  ratePerKey: {
+    tight: [{ options: { ratePerKey: '1/s', fairBy: 'key' }, keys: 2 }],
+    loose: { options: { ratePerKey: '6/s', fairBy: 'key' } },
+    lift: (_, rig) => update(rig, { ratePerKey: '100/s' }),
+  },
   maxLeased: {
     tight: [{ options: { maxLeased: 2 } }],
     loose: { options: { maxLeased: 6 } },
@@ -67,6 +72,7 @@ const limits: Record<
 
 const limitOfCause: Record<string, string> = {
   rate_limited: 'rate',
+  key_rate_limited: 'ratePerKey',
   key_at_limit: 'maxLeasedPerKey',
   on_hold: 'hold',
 };

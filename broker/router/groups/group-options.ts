@@ -7,8 +7,10 @@ import type { OptionSpec } from '../../../proto/option-spec.ts';
 import {
   type GroupOptions,
   groupOptions,
+  keyLimitAmong,
   type Labels,
   mergeLabels,
+  rateOptions,
   withImpliedOptions,
 } from '../../../proto/options.ts';
 import { uniqueJobsProblem } from '../../../proto/shared/check-dedup-options.ts';
@@ -93,10 +95,14 @@ export function toGroupOptions(
 }
 
 /** Refuses the values that the schema cannot tell from valid ones. */
-function refuseInvalidValues({ rate, keepResultsMs }: LoggedOptions): void {
-  if (rate !== undefined && parseRate(rate) === undefined) {
-    throw invalidField('rate', `is not ${rateRule}, or 0 for no limit`);
+function refuseInvalidValues(options: LoggedOptions): void {
+  for (const name of rateOptions) {
+    if (options[name] !== undefined && parseRate(options[name]) === undefined) {
+      throw invalidField(name, `is not ${rateRule}, or 0 for no limit`);
+    }
   }
+
+  const { keepResultsMs } = options;
   if (keepResultsMs !== undefined && keepResultsMs < limits.keepResultsMsMin) {
     const rule = `at least ${limits.keepResultsMsMin}, or -1 for the history's age`;
     throw invalidField('keepResultsMs', `is not ${rule}`);
@@ -129,16 +135,14 @@ function accessAfter(patch: GroupPatch, before: AccessOptions | undefined): Acce
 }
 
 /**
- * The options that a patch turns off with their first choice, or `rate` with 0. The log stores an
+ * The options that a patch turns off with their first choice, or a rate with 0. The log stores an
  * empty text.
  */
 function unsetBy(patch: GroupPatch) {
   const isOff = (spec: OptionSpec, value: unknown) =>
     spec.type === 'choice' && spec.default === undefined && value === spec.choices[0];
   const names = specs.filter(([name, spec]) => isOff(spec, patch[name])).map(([name]) => name);
-  if (patch.rate === '0') {
-    names.push('rate');
-  }
+  names.push(...rateOptions.filter((name) => patch[name] === '0'));
   return Object.fromEntries(names.map((name) => [name, '']));
 }
 
@@ -234,14 +238,12 @@ function overflowProblem(
     : undefined;
 }
 
-function keyLimitProblem(
-  kind: GroupKind,
-  { maxLeasedPerKey, fairBy }: LoggedOptions,
-): string | undefined {
-  if (maxLeasedPerKey === undefined || fairBy === 'key') {
+function keyLimitProblem(kind: GroupKind, options: LoggedOptions): string | undefined {
+  const name = keyLimitAmong(options);
+  if (name === undefined || options.fairBy === 'key') {
     return undefined;
   }
-  return `maxLeasedPerKey needs fairBy: key, which only a new ${kind} can get. Create one with maxLeasedPerKey.`;
+  return `${name} needs fairBy: key, which only a new ${kind} can get. Create one with ${name}.`;
 }
 
 function fixedProblem(
@@ -258,7 +260,7 @@ function fixedProblem(
  * one.
  */
 function partitionsProblem(partitions: number, options: LoggedOptions): string | undefined {
-  // The last one is named, because `maxLeasedPerKey` may have implied `fairBy`.
+  // The last one is named, because a limit of keys may have implied `fairBy`.
   const [name] =
     specs.findLast(([one, spec]) => spec.singlePartition && options[one] !== undefined) ?? [];
   if (partitions <= 1 || name === undefined) {

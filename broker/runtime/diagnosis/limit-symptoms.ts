@@ -5,7 +5,7 @@ import { firstLine } from '../../../proto/shared/diagnosis/error-pattern.ts';
 import { stuckAttempts } from '../../../proto/shared/diagnosis/groups/blocked-key-cause.ts';
 import { deadLetterWarningShare } from '../../../proto/shared/diagnosis/groups/dead-letter-limit-causes.ts';
 import type { Symptoms } from '../../../proto/shared/diagnosis/groups/health-facts.ts';
-import { maxLeasedOf } from '../../core/dispatch/limits/delivery-limits.ts';
+import { type KeyExcess, maxLeasedOf } from '../../core/dispatch/limits/delivery-limits.ts';
 import { holdEndOf, wholeGroup } from '../../core/dispatch/limits/worker-requested-holds.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import type { LimitReport } from '../../core/partition/diagnosis/delivery-bottleneck-report.ts';
@@ -25,8 +25,15 @@ export async function loadKeys(
   groups: readonly DeliveryGroup[],
 ): Promise<void> {
   for (const group of groups.filter(({ index }) => index !== undefined)) {
-    const { blocked, hold, fullKey, hotKey, keys: known } = limitSymptoms(source, group);
-    const ids = [blocked, hold, fullKey, hotKey].flatMap((one) => one?.message ?? []);
+    const {
+      blocked,
+      hold,
+      fullKey,
+      exhaustedKey,
+      hotKey,
+      keys: known,
+    } = limitSymptoms(source, group);
+    const ids = [blocked, hold, fullKey, exhaustedKey, hotKey].flatMap((one) => one?.message ?? []);
     if (ids.every((id) => known?.[id] !== undefined)) {
       continue;
     }
@@ -56,6 +63,7 @@ export function limitSymptoms(source: QuerySource, group: DeliveryGroup): Sympto
     ...holdSymptom(source, group, report),
     ...blockedSymptom(source, group),
     ...deadLetterUseSymptom(group, report),
+    ...keyRatesCutSymptom(source, group),
   };
 }
 
@@ -70,7 +78,9 @@ function detailsOf(source: QuerySource, group: DeliveryGroup, report: LimitRepor
     case 'maxLeased':
       return { maxLeased: maxLeasedOf(group) };
     case 'maxLeasedPerKey':
-      return fullKeySymptom(source, group, report.fullKey!);
+      return fullKeySymptom(source, group, report.fullKey!.key);
+    case 'ratePerKey':
+      return exhaustedKeySymptom(source, group, report.fullKey!);
     case 'keyOrder':
       return hotKeySymptom(source, group);
     default:
@@ -89,6 +99,22 @@ function fullKeySymptom(source: QuerySource, group: DeliveryGroup, key: number):
       ...(running?.cancelled && { cancelled: running.cancelled }),
     },
   };
+}
+
+function exhaustedKeySymptom(
+  { leader, partition, now }: QuerySource,
+  group: DeliveryGroup,
+  { key, excess }: KeyExcess,
+): Symptoms {
+  const message = formatMessageId(partition, group.index!.order.firstOfKey(key, 1)[0]!);
+  const opensInMs = leader!.rateLimits.keys.opensInMs(group, key, now);
+  return { exhaustedKey: { message, keyReady: excess, opensInMs } };
+}
+
+function keyRatesCutSymptom({ leader, partition }: QuerySource, group: DeliveryGroup): Symptoms {
+  const { keys } = leader!.rateLimits;
+  const since = keys.forgotAt(group);
+  return since === undefined ? {} : { keyRatesCut: { partition, since, max: keys.keysMax } };
 }
 
 /** Finds the message that blocks the most messages of its key. */

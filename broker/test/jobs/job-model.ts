@@ -10,6 +10,7 @@ import { OneQueueLeader } from '../../core/partition/test/one-queue-leader.ts';
 import { isStaged, postponedAt } from '../../core/postpone/postponed-state-lookups.ts';
 import { toGroupOptions } from '../../router/groups/group-options.ts';
 import type { Random } from '../simulation/random.ts';
+import { KeyRateModel } from './key-rate-model.ts';
 
 export type JobState = 'ready' | 'scheduled' | 'leased' | 'dead' | 'acked' | 'expired' | 'dropped';
 
@@ -78,6 +79,7 @@ export class JobModel {
   /** The jobs that were deleted while they were leased. */
   readonly #cancelled: Job[] = [];
   readonly deliveredAt: number[] = [];
+  readonly keyRates = new KeyRateModel();
   /** Whether the present step may make a full queue drop a message. A repair must not. */
   mayOverflow = true;
   readonly #ended = { acked: 0, expired: 0, dropped: 0 };
@@ -88,6 +90,7 @@ export class JobModel {
     this.random = random;
     this.#logged = toGroupOptions('queue', options);
     this.options = options;
+    this.keyRates.setOption(this.#logged.ratePerKey);
     this.leader = new OneQueueLeader({ ...this.#logged, deadMax: 1_000, sliceMax: 3 });
   }
 
@@ -111,6 +114,7 @@ export class JobModel {
       ...patch,
     };
     this.isPaused = paused;
+    this.keyRates.setOption(this.#logged.ratePerKey);
     if (!this.options.keepAckedIds) {
       this.keptIds.clear();
     }

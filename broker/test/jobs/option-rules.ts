@@ -62,6 +62,10 @@ export const queueOptionRules: {
     mayHoldBack: ({ options, deliveredAt, now }) =>
       options.rate !== '0' && deliveredAt.filter((at) => at > now - 6_000).length >= 3,
   },
+  ratePerKey: {
+    values: ['0', '0', '0', '1/5s', '2/5s'],
+    forbids: (model, job) => model.keyRates.isExhausted(job.key, model.now),
+  },
   maxLeased: {
     values: [0, 0, 2],
     forbids: (model) => isReached(model.inState('leased').length, model.options.maxLeased),

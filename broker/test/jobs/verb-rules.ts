@@ -106,6 +106,7 @@ function receive(model: JobModel): void {
     job.isPostponed = hasConditions(rule);
     job.rule = rule ?? job.rule;
     model.deliveredAt.push(model.now);
+    model.keyRates.delivered(job.key, model.now);
   }
   // A receive that meets expired messages may end early.
   const metExpired = model.jobs.some((job) => isWaiting(job) && model.deadlineOf(job) <= model.now);
@@ -368,6 +369,7 @@ export const eventRules: Readonly<Record<string, VerbRule>> = {
     weight: 2,
     run(model) {
       model.leader.restart();
+      model.keyRates.forget();
       for (const job of model.inState('leased')) {
         job.state = 'ready';
       }

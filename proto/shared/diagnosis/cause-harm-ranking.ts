@@ -11,7 +11,7 @@ interface EffectRow {
    * The findings of one queue that have the same scope are one incident. A finding without a scope
    * lies outside its queue.
    */
-  readonly scope?: 'backlog' | 'failures' | 'ids';
+  readonly scope?: 'backlog' | 'failures' | 'ids' | 'rates';
   /** The queue's state in the title of an incident. Without one, the cause gives the title. */
   readonly state?: string;
   /** The kind of incident record that has the effect's start. */
@@ -29,6 +29,7 @@ const rows = {
   failing: { harm: 'failed', scope: 'failures', state: 'failing', record: 'failing' },
   parked: { harm: 'failed', scope: 'backlog' },
   forgettingIds: { harm: 'risk', scope: 'ids' },
+  forgettingRates: { harm: 'risk', scope: 'rates' },
   dropping: { harm: 'dropped', scope: 'backlog', state: 'dropping' },
   none: { harm: 'none' },
 } as const satisfies Record<string, EffectRow>;

@@ -101,3 +101,7 @@ export function splitFirstSentence(text: string): [first: string, rest: string] 
   const end = [...text.matchAll(quotedOrFullStop)].find(([found]) => found === '. ')?.index;
   return end === undefined ? [text, ''] : [text.slice(0, end + 1), text.slice(end + 2)];
 }
+
+/** A message key as the subject of a sentence. It is absent for a caller who may not see it. */
+export const keyWords = ({ key }: { readonly key?: string | undefined }): string =>
+  key ? `Key "${key}"` : 'A key';

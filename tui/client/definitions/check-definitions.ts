@@ -2,7 +2,7 @@
 
 import { permissions } from '../../../proto/access-table.ts';
 import { type OptionSpec, unsetWord, withoutPercentSign } from '../../../proto/option-spec.ts';
-import { type Labels, mergeLabels } from '../../../proto/options.ts';
+import { type Labels, mergeLabels, rateOptions } from '../../../proto/options.ts';
 import { uniqueJobsProblem } from '../../../proto/shared/check-dedup-options.ts';
 import { retryContradiction } from '../../../proto/shared/check-retry-options.ts';
 import { isJsonContent } from '../../../proto/shared/text/json/json-scan.ts';
@@ -150,11 +150,13 @@ function checkTogether(kind: DefinitionKind, item: Record<string, unknown>, repo
   if (item.labels) {
     item.labels = mergeLabels(item.labels as Labels);
   }
-  if (item.rate === '0') {
-    item.rate = '';
-  }
-  if (item.rate && parseRate(String(item.rate)) === undefined) {
-    report('rate', `rate must be ${rateRule}, not ${quote(item.rate)}.`);
+  for (const name of rateOptions) {
+    if (item[name] === '0') {
+      item[name] = '';
+    }
+    if (item[name] && parseRate(String(item[name])) === undefined) {
+      report(name, `${name} must be ${rateRule}, not ${quote(item[name])}.`);
+    }
   }
   const headersProblem = webhookHeadersProblem(item.webhookHeaders as Record<string, string>);
   if (headersProblem) {

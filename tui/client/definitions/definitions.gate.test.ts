@@ -76,7 +76,7 @@ test('one apply takes a queue or subscription from any options to any others', (
   withNodeAndClient(async ({ definitions }) => {
     // A limit for each key implies `fairBy`, which is fixed.
     const changeable = Object.entries<OptionSpec>(groupOptions).filter(
-      ([name, { fixed }]) => !fixed && !name.startsWith('webhook') && name !== 'maxLeasedPerKey',
+      ([name, { fixed }]) => !fixed && !name.startsWith('webhook') && !name.endsWith('PerKey'),
     );
     const values = Object.fromEntries(changeable.map(([name, spec]) => [name, anyValue(spec)]));
     const options = fc.record(

@@ -1,5 +1,5 @@
 import { isMissingName } from '../../../proto/http/paths.ts';
-import { type Labels, mergeLabels } from '../../../proto/options.ts';
+import { type Labels, mergeLabels, rateOptions } from '../../../proto/options.ts';
 import { foreignNameText } from '../../../proto/shared/text/access-denied-text.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import {
@@ -136,7 +136,8 @@ function differenceOf(
   if (given === undefined || !field || field.secret || field.onlyAtCreation) {
     return [];
   }
-  const values = [found[name] ?? unsetValue(field), name === 'rate' && given === '0' ? '' : given];
+  const isNoRate = given === '0' && rateOptions.some((one) => one === name);
+  const values = [found[name] ?? unsetValue(field), isNoRate ? '' : given];
   if (name === 'labels') {
     values[1] = mergeLabels(found.labels as Labels, given as Labels);
   }

@@ -157,6 +157,13 @@ const cases: Record<AdviceKeyName, readonly Case[]> = {
     option('raises the rate', '--rate', '9/s', healthOf('rate_limited')),
     option('raises the limit per key', '--max-leased-per-key', '9', healthOf('key_at_limit')),
     option('raises the time to live', '--ttl', '9h', healthOf('expiring')),
+    option('raises the rate per key', '--rate-per-key', '9/s', healthOf('key_rate_limited')),
+    option(
+      'shortens the period of the rate per key',
+      '--rate-per-key',
+      '9/m',
+      healthOf('key_rates_cut'),
+    ),
     option('shortens the dedup window', '--dedup-window', '9s', healthOf('dedup_full')),
     option('shortens the time of results', '--keep-results', '9s', healthOf('results_cut')),
     option('sets the URL again', '--webhook', 'https://a.example', healthOf('webhook_stopped')),

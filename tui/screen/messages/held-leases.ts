@@ -35,13 +35,13 @@ interface HeldMessage {
   readonly expiry: NodeJS.Timeout;
 }
 
-const limitCauses = ['rate_limited', 'key_at_limit', 'on_hold'];
+const limitCauses = ['rate_limited', 'key_rate_limited', 'key_at_limit', 'on_hold'];
 
 function whyNothingCame({ name, counts, paused, options, why }: Queue | Subscription): string {
   if (counts.ready === 0) {
     return `No message is ready in ${name}.`;
   }
-  const { maxLeased, maxLeasedPerKey, rate, ordered } = options;
+  const { maxLeased, maxLeasedPerKey, rate, ratePerKey, ordered } = options;
   const ready = `${thousandsText(counts.ready)} ready in ${name}, but`;
   if (paused) {
     return `${ready} it is paused. Z resumes.`;
@@ -56,6 +56,7 @@ function whyNothingCame({ name, counts, paused, options, why }: Queue | Subscrip
   }
   const causes = [
     rate && `delivery is limited to ${rate}`,
+    ratePerKey && `each key is limited to ${ratePerKey}`,
     maxLeasedPerKey && `only ${thousandsText(maxLeasedPerKey)} of one key may be leased at once`,
     ordered === 'key' && 'each waits for an earlier message of its key',
   ];

@@ -47,6 +47,7 @@ const problems: Record<IncidentKind, readonly Cause[]> = {
     'blocked_key',
     'key_at_limit',
     'rate_limited',
+    'key_rate_limited',
   ],
   failing: ['webhook_down', 'lease_too_short'],
   backlog: [],

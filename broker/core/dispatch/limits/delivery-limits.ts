@@ -44,7 +44,7 @@ interface KeyLimit {
   keptBack(limited: GroupWithLeases, context: LimitContext): number;
 }
 
-/** A count of the messages beyond `maxLeasedPerKey` checks this many keys. */
+/** A count of the messages beyond the limits of their keys checks this many keys. */
 const countedKeysMax = 1_000;
 
 const unlimited = Number.POSITIVE_INFINITY;
@@ -86,9 +86,15 @@ const deliveryLimits: readonly (GroupLimit | KeyLimit)[] = [
     keptBack: heldCount,
   },
   {
+    name: 'ratePerKey',
+    capacityOfKey: ({ group }, { rateLimits, now }, key) =>
+      rateLimits.keys.allowance(group, key, now),
+    keptBack: (limited, context) => estimateExcess(limited, keysOverRate(limited, context)),
+  },
+  {
     name: 'maxLeasedPerKey',
     capacityOfKey: ({ leases }, _, key) => leases.capacityUnderKeyLimit(key),
-    keptBack: (limited, context) => sumOf(keysOverLimit(limited, context), ({ excess }) => excess),
+    keptBack: (limited, context) => estimateExcess(limited, keysOverLimit(limited, context)),
   },
   {
     // The group's `DeliveryOrder` offers only the first message of each key.
@@ -101,7 +107,8 @@ const deliveryLimits: readonly (GroupLimit | KeyLimit)[] = [
       }
 
       const offered = group.index?.order.main.count ?? 0;
-      return readyCount(group, leases) - offered - heldCount(limited, context);
+      const overRate = estimateExcess(limited, keysOverRate(limited, context));
+      return readyCount(group, leases) - offered - heldCount(limited, context) - overRate;
     },
   },
 ];
@@ -148,10 +155,16 @@ function isHeld({ group }: GroupWithLeases, context: LimitContext, key: number):
   return rateLimits.holds.has(group.id, key, now) || justHeld?.has(key) === true;
 }
 
+/** A key that has `excess` more ready messages than a limit allows now. */
+export interface KeyExcess {
+  readonly key: number;
+  readonly excess: number;
+}
+
 /**
  * The keys that have more ready messages than `maxLeasedPerKey` allows now, apart from held keys.
  */
-export function keysOverLimit(limited: GroupWithLeases, context: LimitContext) {
+export function keysOverLimit(limited: GroupWithLeases, context: LimitContext): KeyExcess[] {
   const { group, leases } = limited;
   if (group.definition.maxLeasedPerKey === undefined || group.index === undefined) {
     return [];
@@ -161,6 +174,40 @@ export function keysOverLimit(limited: GroupWithLeases, context: LimitContext) {
   return takeFirst(lane.keys(), countedKeysMax)
     .map((key) => ({ key, excess: lane.countOfKey(key) - leases.capacityUnderKeyLimit(key) }))
     .filter(({ key, excess }) => excess > 0 && !isHeld(limited, context, key));
+}
+
+/** The keys that have used up `ratePerKey` and have more ready messages, apart from held keys. */
+export function keysOverRate(limited: GroupWithLeases, context: LimitContext): KeyExcess[] {
+  const { group, leases } = limited;
+  const { rateLimits, now } = context;
+  if (group.definition.ratePerKey === undefined || group.index === undefined) {
+    return [];
+  }
+
+  // An ordered key is not in the lane while its first message is leased.
+  const { index } = group;
+  const lane = index.order.main;
+  const running = takeFirst(leases.keys(), countedKeysMax).map((offset) => index.get(offset)?.key);
+  const keys = new Set([...takeFirst(lane.keys(), countedKeysMax), ...running]);
+  const readyOf = (key: number) =>
+    readyOfKey(group, key) + (group.definition.ordered === 'key' ? lane.countOfKey(key) : 0);
+
+  return [...keys]
+    .filter((key) => key !== undefined)
+    .filter((key) => rateLimits.keys.isLimiting(group, key, now) && !isHeld(limited, context, key))
+    .map((key) => ({ key, excess: readyOf(key) - rateLimits.keys.allowance(group, key, now) }))
+    .filter(({ excess }) => excess > 0);
+}
+
+/** Estimates the excess of all keys from that of the counted ones. */
+function estimateExcess({ group }: GroupWithLeases, counted: readonly KeyExcess[]): number {
+  if (counted.length === 0) {
+    return 0;
+  }
+
+  const lane = group.index!.order.main;
+  const checked = sumOf(takeFirst(lane.keys(), countedKeysMax), (key) => lane.countOfKey(key));
+  return sumOf(counted, ({ excess }) => excess) * (checked === 0 ? 1 : lane.count / checked);
 }
 
 /** The number of ready messages that workers have put on hold. */
@@ -177,7 +224,7 @@ export function heldCount(limited: GroupWithLeases, context: LimitContext): numb
 }
 
 /**
- * Counts the ready messages of a held key. In an ordered queue, they wait behind the nacked one.
+ * Counts the ready messages of a key. In an ordered queue, it leaves out the first, such as the nacked one of a held key.
  */
 function readyOfKey({ definition, index }: DeliveryGroup, key: number): number {
   const { order } = index!;

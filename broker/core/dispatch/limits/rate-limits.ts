@@ -1,74 +1,11 @@
-import { sumOf } from '../../../../proto/shared/sum.ts';
 import { parseRate } from '../../../../proto/shared/text/parse-rate.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import { DeadlineBuckets } from '../deadline-buckets.ts';
+import { KeyRateLimits } from './key-rate-limits.ts';
+import { RateWindow } from './rate-window.ts';
 import { Holds, wholeGroup } from './worker-requested-holds.ts';
 
-/**
- * A rate limit's sliding window has this many time slots. That bounds memory, and costs at most 1 %
- * of the rate.
- */
-const slotsPerPeriod = 100;
-
-/**
- * One time slot of a rate limit's window: its number of deliveries, and the time of the last one in
- * ms since 1970.
- */
-interface Slot {
-  at: number;
-  count: number;
-}
-
-export type Rate = NonNullable<ReturnType<typeof parseRate>>;
-
-/** A sliding window of deliveries: no period has more of them than a rate allows. */
-export class RateWindow {
-  /** The delivery counts within the window, oldest first. */
-  readonly slots: Slot[] = [];
-
-  /** The number of deliveries that the rate allows now. */
-  allowance({ count, periodMs }: Rate, now: number): number {
-    const { slots } = this;
-    while (slots.length > 0 && slots[0]!.at + periodMs <= now) {
-      slots.shift();
-    }
-    return Math.max(0, count - sumOf(slots, (slot) => slot.count));
-  }
-
-  /** When the oldest deliveries leave the window. It must not be empty. */
-  opensAt({ periodMs }: Rate): number {
-    return this.slots[0]!.at + periodMs;
-  }
-
-  add({ periodMs }: Rate, count: number, now: number): void {
-    const { slots } = this;
-    const slotMs = periodMs / slotsPerPeriod;
-    const isSameSlot =
-      slots.length > 0 && Math.floor(slots.at(-1)!.at / slotMs) === Math.floor(now / slotMs);
-    slots.push({ at: now, count: count + (isSameSlot ? slots.pop()!.count : 0) });
-  }
-
-  /** The deliveries for the next leader: flat pairs of time and count. */
-  encode(): number[] {
-    return this.slots.flatMap(({ at, count }) => [Math.ceil(at), count]);
-  }
-
-  /** Adds the deliveries that an earlier leader has encoded. Its clock may have been ahead. */
-  restore(pairs: readonly number[], now: number): void {
-    for (let i = 0; i < pairs.length; i += 2) {
-      this.slots.push({ at: Math.min(pairs[i]!, now), count: pairs[i + 1]! });
-    }
-  }
-
-  /** Shifts the deliveries after a clock jump, so that they keep their age. */
-  clockSet(byMs: number): void {
-    for (const slot of this.slots) {
-      slot.at += byMs;
-    }
-  }
-}
-
-/** Enforces the `rate` option of a partition's groups, and the holds of their workers. */
+/** Enforces the rates of a partition's groups and of their keys, and the holds of their workers. */
 export class RateLimits {
   readonly holds = new Holds();
   /**
@@ -78,6 +15,11 @@ export class RateLimits {
   readonly waiting = new DeadlineBuckets<number>(4);
   /** The windows by group id. */
   readonly #windows = new Map<number, RateWindow>();
+  readonly keys: KeyRateLimits;
+
+  constructor(ratedKeysMax?: number) {
+    this.keys = new KeyRateLimits(this.waiting, ratedKeysMax);
+  }
 
   /** How many messages a group's hold and rate limit allow now. */
   allowance(group: DeliveryGroup, now: number): number {
@@ -114,11 +56,13 @@ export class RateLimits {
 
   remove(group: number): void {
     this.#windows.delete(group);
+    this.keys.remove(group);
     this.holds.byGroup.delete(group);
   }
 
   clockSet(byMs: number, now: number): void {
     this.holds.clockSet(byMs, now);
+    this.keys.clockSet(byMs);
     for (const window of this.#windows.values()) {
       window.clockSet(byMs);
     }

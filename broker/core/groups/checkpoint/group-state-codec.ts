@@ -46,6 +46,7 @@ export function encodeGroupState(
     adopted: [...group.leaseHandover.adopted],
     recentDeliveries: [...group.leaseHandover.recentDeliveries],
     ruleWindows: [...group.leaseHandover.ruleWindows],
+    keyWindows: [...group.leaseHandover.keyWindows],
     takenBack: [...group.takeBackOutcome],
     incidents: [...group.incidents],
     miscountedAt: group.miscountedAt || null,
@@ -99,6 +100,7 @@ export function decodeGroupState(
   group.leaseHandover.adopted = state.adopted;
   group.leaseHandover.recentDeliveries = state.recentDeliveries;
   group.leaseHandover.ruleWindows = state.ruleWindows;
+  group.leaseHandover.keyWindows = state.keyWindows;
   if (state.sealDefinedAt > 0) {
     group.seal = { definedAt: state.sealDefinedAt, at: state.sealedAt };
   }

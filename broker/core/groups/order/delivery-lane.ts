@@ -11,6 +11,7 @@ import { sumOf } from '../../../../proto/shared/sum.ts';
 import { SortedTable, sortPositions, type TableRow } from '../../packed/sorted-table.ts';
 import { takeFirst } from '../../take-first.ts';
 import type { GroupOptions } from '../group-options.ts';
+import { KeyRotation } from './key-rotation.ts';
 
 /**
  * The states of a message in the index of keys and priorities. `ready` includes leased messages and
@@ -67,6 +68,12 @@ interface Share {
  * search.
  */
 export const passedOverMax = 1_000;
+
+/**
+ * The most keys that one search suspends, or that are resumed before one. A change of `ratePerKey`
+ * may concern a million keys, which would stall the node.
+ */
+export const keysPerStepMax = 5_000;
 
 const noShare: Share = { overtakes: 0, last: 0 };
 
@@ -129,6 +136,10 @@ export class DeliveryLane {
    * offset.
    */
   readonly #deliverable = new Map<number, SortedTable>();
+  /** Priority → the keys that take turns. A rotation is built once some key is suspended. */
+  readonly #rotations = new Map<number, KeyRotation>();
+  /** The hashes of the keys that have no turn in any lane of the group. */
+  readonly #suspended: SortedTable;
   readonly #options: GroupOptions;
   /** The offsets of the messages that were chosen from any lane of the group. */
   readonly #chosen: Set<number>;
@@ -143,15 +154,18 @@ export class DeliveryLane {
   constructor(
     options: GroupOptions,
     chosen: Set<number>,
+    suspended: SortedTable,
     messageAt: (offset: number) => OrderedMessage | undefined,
   ) {
     this.#options = options;
     this.#chosen = chosen;
+    this.#suspended = suspended;
     this.#messageAt = messageAt;
   }
 
   get memoryBytes(): number {
-    return sumOf([...this.#deliverable.values()], (table) => table.memoryBytes);
+    const tables = [...this.#deliverable.values(), ...this.#rotations.values()];
+    return sumOf(tables, (table) => table.memoryBytes);
   }
 
   get count(): number {
@@ -174,11 +188,30 @@ export class DeliveryLane {
 
   add(message: OrderedMessage): void {
     this.#deliverableOf(message.priority).set(this.#deliverableRow(message));
+    this.#rotations.get(message.priority)?.update(message.key);
   }
 
   /** Removes a message. Returns whether the lane had it. */
   remove(message: OrderedMessage): boolean {
-    return this.#deliverable.get(message.priority)?.remove(this.#deliverableRow(message)) ?? false;
+    const { priority, key } = message;
+    const wasThere =
+      this.#deliverable.get(priority)?.remove(this.#deliverableRow(message)) ?? false;
+    if (wasThere) {
+      this.#rotations.get(priority)?.update(key);
+    }
+    return wasThere;
+  }
+
+  /** Updates the rotations after a key was suspended or resumed. */
+  suspensionChanged(key: number): void {
+    for (const rotation of this.#rotations.values()) {
+      rotation.update(key);
+    }
+  }
+
+  /** Drops the rotations after all keys were resumed. */
+  suspensionsEnded(): void {
+    this.#rotations.clear();
   }
 
   /**
@@ -228,9 +261,10 @@ export class DeliveryLane {
 
   /** Whether the lane has a message that is not taken, and whose key has capacity. */
   hasChoice({ isTaken, capacityOf }: Pick<ChoiceContext, 'isTaken' | 'capacityOf'>): boolean {
-    for (const table of this.#deliverable.values()) {
-      let row = table.first([0]);
-      while (row !== undefined) {
+    const suspendedMax = this.#suspended.count + keysPerStepMax;
+    for (const [priority, table] of this.#deliverable) {
+      let row = this.#firstFrom(priority, 0);
+      while (row !== undefined && this.#suspended.count < suspendedMax) {
         const [roundRobinKey, offset] = row as [number, number];
         const hasCapacity = capacityOf(this.#messageAt(offset)!.key) > 0;
         if (hasCapacity && !isTaken(offset)) {
@@ -239,7 +273,9 @@ export class DeliveryLane {
 
         // The rows of a key are adjacent if keys take turns, so one step skips them all.
         const skipsKey = !hasCapacity && roundRobinKey !== 0;
-        row = table.first(skipsKey ? [roundRobinKey + 1] : [roundRobinKey, offset + 1]);
+        row = skipsKey
+          ? this.#firstFrom(priority, roundRobinKey + 1)
+          : table.first([roundRobinKey, offset + 1]);
       }
     }
     return false;
@@ -346,12 +382,13 @@ export class DeliveryLane {
       return !isAllowed(key, offset);
     };
 
+    const suspendedMax = this.#suspended.count + keysPerStepMax;
     for (const startKey of startKeys) {
-      let row = table.first([startKey]);
-      while (row !== undefined) {
+      let row = this.#firstFrom(priority, startKey);
+      while (row !== undefined && this.#suspended.count < suspendedMax) {
         const [key, offset] = row as [number, number];
         if (!isAllowed(key, offset)) {
-          row = table.first([key + 1]);
+          row = this.#firstFrom(priority, key + 1);
           continue;
         }
         const message = this.#messageAt(offset)!;
@@ -361,6 +398,7 @@ export class DeliveryLane {
         }
 
         table.remove(row);
+        this.#rotations.get(priority)?.update(key);
         this.#chosen.add(offset);
         if (!isTaken(offset)) {
           return message;
@@ -369,6 +407,18 @@ export class DeliveryLane {
       }
     }
     return undefined;
+  }
+
+  /** The first row of a priority from the hash `key` on, apart from those of suspended keys. */
+  #firstFrom(priority: number, key: number): TableRow | undefined {
+    const table = this.#deliverable.get(priority)!;
+    if (this.#suspended.count === 0) {
+      return table.first([key]);
+    }
+
+    return this.#rotations
+      .getOrInsertComputed(priority, () => new KeyRotation(table, this.#suspended))
+      .firstFrom(key);
   }
 
   #deliverableOf(priority: number): SortedTable {

@@ -64,6 +64,8 @@ export class DeliveryOrder {
   readonly #ruleLanes = new Map<number, DeliveryLane>();
   /** Offsets of the messages that the leader has picked for delivery, and must not pick again. */
   readonly #chosen = new Set<number>();
+  /** The hashes of the keys that the leader has taken out of the rotation (`key-rate-limits.ts`). */
+  readonly #suspended = new SortedTable(1);
   readonly #options: GroupOptions;
   readonly #messageAt: (offset: number) => OrderedMessage | undefined;
   readonly #ruleIdAt: (offset: number) => number | undefined;
@@ -77,12 +79,16 @@ export class DeliveryOrder {
     this.#options = options;
     this.#messageAt = messageAt;
     this.#ruleIdAt = ruleIdAt;
-    this.main = new DeliveryLane(options, this.#chosen, messageAt);
+    this.main = new DeliveryLane(options, this.#chosen, this.#suspended, messageAt);
   }
 
   get memoryBytes(): number {
-    const tables = [this.blocking, this.byPriority, this.#byKey, this.#delayed];
-    return sumOf([...tables, this.main, ...this.#ruleLanes.values()], (one) => one.memoryBytes);
+    const tables = [this.blocking, this.byPriority, this.#byKey, this.#delayed, this.#suspended];
+    return sumOf([...tables, ...this.#lanes], (one) => one.memoryBytes);
+  }
+
+  get #lanes(): DeliveryLane[] {
+    return [this.main, ...this.#ruleLanes.values()];
   }
 
   /**
@@ -280,7 +286,7 @@ export class DeliveryOrder {
   laneOfRule(ruleId: number): DeliveryLane {
     return this.#ruleLanes.getOrInsertComputed(
       ruleId,
-      () => new DeliveryLane(this.#options, this.#chosen, this.#messageAt),
+      () => new DeliveryLane(this.#options, this.#chosen, this.#suspended, this.#messageAt),
     );
   }
 
@@ -317,6 +323,33 @@ export class DeliveryOrder {
   putBackAll(): void {
     for (const offset of this.#chosen) {
       this.putBack(offset);
+    }
+  }
+
+  isSuspended(key: number): boolean {
+    return this.#suspended.get([key]) !== undefined;
+  }
+
+  /** Takes a key out of the rotation of every lane. It needs round robin among keys. */
+  suspend(key: number): void {
+    this.#suspended.set([key]);
+    for (const lane of this.#lanes) {
+      lane.suspensionChanged(key);
+    }
+  }
+
+  resume(key: number): void {
+    if (this.#suspended.remove([key])) {
+      for (const lane of this.#lanes) {
+        lane.suspensionChanged(key);
+      }
+    }
+  }
+
+  resumeAll(): void {
+    this.#suspended.clear();
+    for (const lane of this.#lanes) {
+      lane.suspensionsEnded();
     }
   }
 

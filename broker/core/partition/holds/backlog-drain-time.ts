@@ -32,17 +32,22 @@ export function backlogDrainMs(
   const limit = parseRate(rate ?? '');
   const beyondRate = count - leader.rateLimits.leftOfRate(group, now);
   const byRate = limit ? Math.ceil(beyondRate / limit.count) * limit.periodMs : 0;
-  return Math.ceil(Math.max(byWorkers, byRate) * safetyFactor);
+  const byKeyRates = Array.from(keys, (key) =>
+    leader.rateLimits.keys.timeFor(group, key, waitingOfKey(group, key), now),
+  );
+  return Math.ceil(Math.max(byWorkers, byRate, ...byKeyRates) * safetyFactor);
 }
 
 /** The number of a key's jobs that must run one after another. */
-function lineLengthOf({ definition, index }: DeliveryGroup, key: number): number {
-  const { ordered, maxLeasedPerKey } = definition;
+function lineLengthOf(group: DeliveryGroup, key: number): number {
+  const { ordered, maxLeasedPerKey = Number.POSITIVE_INFINITY } = group.definition;
+  return waitingOfKey(group, key) / (ordered === 'key' ? 1 : maxLeasedPerKey);
+}
+
+function waitingOfKey({ definition, index }: DeliveryGroup, key: number): number {
   if (key === 0) {
     return 0;
   }
-  if (ordered === 'key') {
-    return index!.order.lengthOf(key);
-  }
-  return maxLeasedPerKey ? index!.order.main.countOfKey(key) / maxLeasedPerKey : 0;
+  const { order } = index!;
+  return definition.ordered === 'key' ? order.lengthOf(key) : order.main.countOfKey(key);
 }

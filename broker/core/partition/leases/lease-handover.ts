@@ -5,7 +5,7 @@ import type { InputOf, PlannedLeaderChange } from '../input-and-effect-types.ts'
 import type { LeaderContext } from '../leader-context.ts';
 import { LeaderPart } from '../leader-part.ts';
 
-/** The most leases in one log entry when a leader passes its leases to its successor. */
+/** The most leases or windows of keys in one log entry that a leader writes for its successor. */
 const sliceMax = 1_000;
 /** A hand-over ends if no other node takes over within this time, and nobody cancels it. */
 const handOverMs = 10_000;
@@ -21,7 +21,7 @@ const handOverMs = 10_000;
  */
 export class LeaseHandover extends LeaderPart {
   readonly #resumeDelivery: () => void;
-  /** Groups whose leases were logged for the next leader. */
+  /** Groups whose leases or windows of keys were logged for the next leader. */
   readonly #left = new Set<number>();
   /** The planned changes that wait for this hand-over. Undefined stands for a stop. */
   #changes: (PlannedLeaderChange | undefined)[] = [];
@@ -53,6 +53,7 @@ export class LeaseHandover extends LeaderPart {
       lease.settling === undefined && (stop !== 'single' || lease.outlivesNode);
     // An unconfirmed clock gives dates that the next leader may not share.
     const isUnconfirmed = this.leader.doubtMs > 0;
+    const withLeases = new Set<number>();
     let count = 0;
     for (const { group, leases } of dispatchers.values()) {
       const going = [...leases.values()].filter(isKept);
@@ -63,8 +64,10 @@ export class LeaseHandover extends LeaderPart {
       count += left.length;
       this.#append(group.id, left, stop !== undefined || isUnconfirmed);
       this.#left.add(group.id);
+      withLeases.add(group.id);
     }
     this.#appendRateWindows();
+    this.#appendKeyWindows(withLeases);
     // Uncommitted acks count too. Their leases are not logged, so the next leader would deliver
     // these messages again.
     const last = log.logEnd - 1;
@@ -96,6 +99,20 @@ export class LeaseHandover extends LeaderPart {
       if (ruleWindows.length > 0 && leader.liveGroup(group)) {
         leader.append({ leases: { group, ruleWindows } });
       }
+    }
+  }
+
+  /** Logs the windows of the most recently used keys, after the leases of the same hand-over. */
+  #appendKeyWindows(withLeases: ReadonlySet<number>): void {
+    const { leader } = this;
+    const newest = leader.rateLimits.keys.encode(limits.handedOverKeysMax, leader.now);
+    for (const [group, windows] of newest) {
+      for (let start = 0; start < windows.length && leader.liveGroup(group); start += sliceMax) {
+        const keyWindows = windows.slice(start, start + sliceMax);
+        const isFirst = start === 0 && !withLeases.has(group);
+        leader.append({ leases: { group, keyWindows, isFirst } });
+      }
+      this.#left.add(group);
     }
   }
 
@@ -131,7 +148,7 @@ export class LeaseHandover extends LeaderPart {
     }
   }
 
-  /** Adopts the previous leader's leases, unless they have ended since. */
+  /** Adopts the previous leader's windows of keys, and its leases unless they have ended since. */
   override restore(): void {
     for (const group of this.leader.state.leasing) {
       for (const state of group.leaseHandover.adopted) {
@@ -150,9 +167,10 @@ export class LeaseHandover extends LeaderPart {
         }
         adoptLease(this.leader, this.leader.dispatcherOf(group), lease);
       }
-      // The leases of a stop stay in the log until a leader serves. From now on they would become
-      // outdated.
-      if (group.leaseHandover.handedOver.length > 0) {
+      this.leader.rateLimits.keys.restore(group, this.leader.now);
+      // The windows, and the leases of a stop, stay in the log until a leader serves. From now on
+      // they would become outdated.
+      if (group.leaseHandover.handedOver.length > 0 || group.leaseHandover.keyWindows.length > 0) {
         this.#append(group.id, []);
       }
     }

@@ -22,6 +22,7 @@ export class OneQueueLeader extends TestLeader {
       senderRule,
       drawTermNonce,
       postponedMax,
+      ratedKeysMax,
       ...rest
     } = options;
     super({
@@ -31,6 +32,7 @@ export class OneQueueLeader extends TestLeader {
       ...(senderRule && { senderRule }),
       ...(drawTermNonce && { drawTermNonce }),
       ...(postponedMax && { postponedMax }),
+      ...(ratedKeysMax && { ratedKeysMax }),
     });
     this.define(rest);
   }

@@ -12,6 +12,7 @@ export type DeliveryLimit =
   | 'hold'
   | 'rate'
   | 'maxLeased'
+  | 'ratePerKey'
   | 'maxLeasedPerKey'
   | 'keyOrder'
   | 'workers';
@@ -30,6 +31,16 @@ export interface LimitSymptoms {
     readonly max: number;
     readonly cancelled?: number;
   };
+  /** A message of the key that `ratePerKey` limits most, if that is the limit. */
+  exhaustedKey?: {
+    readonly message: string;
+    /** The number of the key's ready messages that its rate keeps back. */
+    readonly keyReady: number;
+    /** Absent if the key has just opened. */
+    readonly opensInMs?: number | undefined;
+  };
+  /** The last time that a partition had over `max` keys with a rate, and forgot one of this group. */
+  keyRatesCut?: { readonly partition: number; readonly since: number; readonly max: number };
   /** The message that blocks the most messages of its key, if the order of keys is the limit. */
   hotKey?: { readonly message: string; readonly blocks: number } | undefined;
   /** A hold that `worker` has asked for. It began with the nack of `message`. */
@@ -85,6 +96,12 @@ export function mergeLimits(reports: readonly Part[]): DeliveryLimit | undefined
 
   const readyForWorkers = sumOf(free, ({ counts }) => counts.ready);
   return limited && !isBacklog(readyForWorkers, 0) ? limitOfPart(limited) : 'workers';
+}
+
+/** Whether a rate keeps the ready messages back, so that further workers would not get them. */
+export function isRateLimited(health: Judged): boolean {
+  const limit = deliveryLimitOf(health);
+  return limit === 'rate' || limit === 'ratePerKey';
 }
 
 /** Whether delivery has stopped until a person or a worker's hold allows it again. */

@@ -162,6 +162,7 @@ interface Settings extends Record<Fullness['limit'], number> {
   readonly leaseMs: number;
   readonly dropOldest?: boolean | undefined;
   readonly rate?: string | undefined;
+  readonly ratePerKey?: string | undefined;
   readonly maxLeased?: number | undefined;
   readonly lateAfterMs?: number | undefined;
   readonly allowFailuresPercent?: number | undefined;

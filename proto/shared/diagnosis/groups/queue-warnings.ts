@@ -2,9 +2,9 @@
 // first, and the limit of the whole backlog stands before the waits of single keys.
 // cause-definition.ts explains a row.
 
-import { type Advice, type CauseFacts, defineQueueCause } from '../cause-definition.ts';
+import { type Advice, defineQueueCause } from '../cause-definition.ts';
 import type { HealthProblem } from '../cluster/node-problems.ts';
-import { formatAge, formatCount, formatRunTime } from '../format-text.ts';
+import { formatAge, formatCount, formatRunTime, keyWords } from '../format-text.ts';
 import { blockedKeyRow } from './blocked-key-cause.ts';
 import {
   deliverableCounts,
@@ -14,9 +14,10 @@ import {
   waitingText,
 } from './count-waiting-messages.ts';
 import { deadLettersFillingRow } from './dead-letter-limit-causes.ts';
-import { deliveryLimitOf, isDeliveryStopped } from './delivery-limits.ts';
+import { deliveryLimitOf, isDeliveryStopped, isRateLimited } from './delivery-limits.ts';
 import { allowedWait, chosenWait } from './finding-tolerances.ts';
 import { isConsumed } from './health-facts.ts';
+import { keyRateLimitedRow, keyRatesCutRow } from './key-rate-causes.ts';
 import { changeFacts } from './load-change-facts.ts';
 import { changeLines } from './load-change-text.ts';
 import { expiringRow } from './lost-messages.ts';
@@ -30,8 +31,6 @@ const deadlockMs = 5_000;
 
 /** Only a store that hangs can keep a worker waiting for longer than its lease. */
 const hangs = ({ kind }: HealthProblem): boolean => kind === 'store_hung';
-
-const keyWords = ({ key }: CauseFacts): string => (key ? `Key "${key}"` : 'A key');
 
 function keyLimitText({ max, cancelled }: { max: number; cancelled?: number | undefined }): string {
   const jobs = cancelled
@@ -176,7 +175,7 @@ export const warningRows = [
     find(health) {
       const { symptoms, now } = health;
       const { awaited, held, lastAck } = symptoms;
-      if (!awaited || !held || isDeliveryStopped(health) || deliveryLimitOf(health) === 'rate') {
+      if (!awaited || !held || isDeliveryStopped(health) || isRateLimited(health)) {
         return undefined;
       }
       if (now - Math.max(held.since, lastAck?.since ?? 0) < deadlockMs) {
@@ -326,11 +325,13 @@ export const warningRows = [
       return withPostponeOffer(advice, input);
     },
   }),
+  keyRateLimitedRow,
   fallingBehindRow,
   onHoldRow,
   blockedKeyRow,
   expiringRow,
   deadLettersFillingRow,
+  keyRatesCutRow,
   defineQueueCause({
     cause: 'dedup_full',
     meaning:

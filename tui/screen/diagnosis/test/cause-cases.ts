@@ -203,6 +203,22 @@ export const queueCases: Readonly<Record<string, QueueCase>> = {
     health: { counts, options: { leaseMs: 30_000, rate: '5/s' }, symptoms: { limit: 'rate' } },
     says: 'Rate limit 5/s is used up, 50 waiting.',
   },
+  key_rate_limited: {
+    health: {
+      counts,
+      options: { leaseMs: 30_000, ratePerKey: '100/h' },
+      symptoms: {
+        limit: 'ratePerKey',
+        exhaustedKey: { message: '1-1', keyReady: 40, opensInMs: 120_000 },
+        keys: { '1-1': secret },
+      },
+    },
+    says: `Key "${secret}" has used up --rate-per-key 100/h, 40 waiting (50 of all keys).`,
+  },
+  key_rates_cut: {
+    health: { symptoms: { keyRatesCut: { partition: 1, since, max: 1_000 } } },
+    says: 'Over 1,000 keys in one partition: the least recently used can exceed --rate-per-key.',
+  },
   falling_behind: {
     health: { counts, rates: { inPerSecond: 40, outPerSecond: 4 } },
     says: 'Falling behind: in 40/s, out 4/s.',

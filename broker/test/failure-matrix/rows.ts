@@ -6,7 +6,7 @@ import { changedFilters } from './rows/filters.ts';
 import { longestWait, namedJobs, uniqueIds } from './rows/jobs.ts';
 import { deletedMatches, postponedRows } from './rows/matches.ts';
 import { mqttSession, mqttShare, wildcardShare } from './rows/mqtt.ts';
-import { limitPerKey, orderedQueue, plainQueue, subscription } from './rows/queues.ts';
+import { limitPerKey, orderedQueue, plainQueue, ratePerKey, subscription } from './rows/queues.ts';
 import { keptResults, results } from './rows/results.ts';
 import { schedule } from './rows/schedules.ts';
 import { sqs, sqsSubscription } from './rows/sqs.ts';
@@ -16,6 +16,7 @@ export const rows: readonly Row[] = [
   plainQueue,
   orderedQueue,
   limitPerKey,
+  ratePerKey,
   subscription,
   changedFilters,
   results,

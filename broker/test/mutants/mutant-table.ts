@@ -3,6 +3,7 @@ import { clockMutants } from './clock-mutants.ts';
 import { deletionMutants } from './deletion-mutants.ts';
 import { diagnosisMutants } from './diagnosis-mutants.ts';
 import { featureMutants } from './feature-mutants.ts';
+import { keyRateMutants } from './key-rate-mutants.ts';
 import { logRollbackMutants } from './log-rollback-mutants.ts';
 import type { Mutant } from './mutant.ts';
 import { noticeMutants } from './notice-mutants.ts';
@@ -291,6 +292,7 @@ export const mutants: readonly Mutant[] = [
   ...diagnosisMutants,
   ...placementMutants,
   ...postponingMutants,
+  ...keyRateMutants,
   ...clockMutants,
   ...deletionMutants,
   ...replacementMutants,

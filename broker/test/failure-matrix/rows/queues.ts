@@ -62,6 +62,31 @@ export const limitPerKey: Row = {
   },
 };
 
+/**
+ * All messages have one key, and the old ones use up its rate. The period is long where the mishap
+ * must keep the window.
+ */
+export const ratePerKey: Row = {
+  name: 'rate for each key',
+  async open(cell) {
+    const keepsWindow = cell.keeps === 'leases';
+    const queue = await cell.createQueue({ ratePerKey: `${roundSize}/${keepsWindow ? 'h' : 's'}` });
+    const worker = startHoldingWorker(cell, queue);
+    return {
+      send: (payloads) =>
+        queue.send(payloads.map((payload) => ({ payload, key: 'acme' }))).then(idsOf),
+      hold: worker.hold,
+      async letGo() {
+        if (keepsWindow) {
+          assert.equal(await queue.receiveBatch(), [], 'an exhausted key got another message');
+          await queue.update({ ratePerKey: '1000/h' });
+        }
+        await worker.letGo();
+      },
+    };
+  },
+};
+
 export const subscription: Row = {
   name: 'subscription',
   async open(cell) {

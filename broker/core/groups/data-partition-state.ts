@@ -274,6 +274,11 @@ export class DataPartitionState implements StateMachine {
     return this.#subscriptions.matches(address);
   }
 
+  /** The subscriptions that may hold a message with this address, also by a removed filter. */
+  possibleHoldersOf(address: string): DeliveryGroup[] {
+    return this.#subscriptions.everMatching(address);
+  }
+
   /**
    * Whether a log entry older than the retained history is still needed. `stream` is the message's
    * queue or topic id, or 0 for other entries. `address` is empty for a queue. Undefined if the
@@ -729,6 +734,9 @@ export class DataPartitionState implements StateMachine {
       this.#group(queue).keptIdsCut = keptIdsCutOf({ ...trimmed.early, at });
     }
     this.keptIds.trim(below);
+    for (const { id } of this.#subscriptions.trim(below)) {
+      this.#dirty.add(id);
+    }
     for (const group of this.groups.values()) {
       if (group.ended.isEmpty) {
         continue;

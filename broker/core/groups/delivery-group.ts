@@ -48,6 +48,8 @@ export interface Seek {
   readonly time: number;
   readonly next: number;
   readonly until: number;
+  /** The offset at which the subscription last gained a filter before this seek, or 0. */
+  readonly widenedAt: number;
 }
 
 /**

@@ -69,14 +69,6 @@ export interface GroupDefinition extends DefinitionIdentity, GroupOptions {
   readonly fill: { readonly from: number; readonly time: number } | undefined;
 }
 
-/** All filters of a subscription, in the catalog or in a partition. A queue has none. */
-export function filtersOf(group: {
-  readonly filter: string;
-  readonly filters?: readonly string[];
-}): readonly string[] {
-  return group.filters ?? (group.filter === '' ? [] : [group.filter]);
-}
-
 function decodePeriod({ filter, from, until, isMerged }: StoredPeriod): FilterPeriod {
   return { filter: filter ?? '', from: from ?? 0, until: until ?? 0, isMerged: Boolean(isMerged) };
 }

@@ -7,6 +7,7 @@ import {
 } from '../../../proto/log/protobuf-types.ts';
 import { assert } from '../assert.ts';
 import type { DeliveryGroup } from './delivery-group.ts';
+import { openParts } from './miscounted-group-rules.ts';
 
 /**
  * Starts moving a subscription to another position. A seek to the end of the log finishes at once.
@@ -24,7 +25,8 @@ export function beginSeek(
     return;
   }
   const next = Math.min(begin, backlogStart(group));
-  group.seek = { from: begin, time: time ?? 0, next, until: entryOffset };
+  const { widenedAt = 0 } = group.definition;
+  group.seek = { from: begin, time: time ?? 0, next, until: entryOffset, widenedAt };
 }
 
 /** The offset below which a subscription has no unfinished message. Infinite if it has none. */
@@ -43,6 +45,9 @@ export function advanceSeek(group: DeliveryGroup, batch: ISought, entryOffset: n
   if (count) {
     group.settle({ intervals, exceptions, count, bytes, outcome } as ISettled, entryOffset);
   }
+  if (group.cursor < group.seek.widenedAt) {
+    requeueBelow(group, Math.min(group.seek.widenedAt, batch.until ?? 0), batch, entryOffset);
+  }
   for (const message of batch.again ?? []) {
     group.acceptAgain(message);
   }
@@ -50,6 +55,26 @@ export function advanceSeek(group: DeliveryGroup, batch: ISought, entryOffset: n
   // offset + 1.
   const found = batch.from ? { from: batch.from - 1, time: 0 } : {};
   group.seek = batch.done ? undefined : { ...group.seek, ...found, next: batch.until ?? 0 };
+}
+
+/**
+ * Requeues the messages that wait in log order below an offset, and moves the cursor past them. The
+ * messages of an added filter lie between them, inside their intervals. These can then be requeued
+ * too, and all are delivered in the order of the log.
+ */
+function requeueBelow(
+  group: DeliveryGroup,
+  below: number,
+  { requeued }: ISought,
+  entryOffset: number,
+): void {
+  const intervals = openParts(group, [0, below]);
+  const pairs = requeued ?? [];
+  const messages = [];
+  for (let i = 0; i < pairs.length; i += 2) {
+    messages.push({ offset: pairs[i]!, size: pairs[i + 1]! });
+  }
+  group.giveBack({ intervals, messages }, entryOffset);
 }
 
 /**

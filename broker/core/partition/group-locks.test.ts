@@ -88,7 +88,7 @@ test('a lock, a removal, a hand-over and a seek each stop the work that the tabl
   );
   assert.is(
     resultsAfter(({ group }) => {
-      group.seek = { from: 0, time: 0, next: 0, until: 9 };
+      group.seek = { from: 0, time: 0, next: 0, until: 9, widenedAt: 0 };
     }),
     'shifting noSweep',
   );

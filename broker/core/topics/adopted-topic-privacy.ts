@@ -17,6 +17,10 @@ export function isHiddenByAdoption(
   if (!catalog || !address || address !== withoutPrivatePrefix(address)) {
     return false;
   }
+  // Filters that can change name their topic, although they may no longer match the message.
+  if (subscription.definition.filterPeriods) {
+    return false;
+  }
   // A topic that only the partition knows may be private.
   const id = stream ?? 0;
   const isPrivate = catalog.state.topicById(id)?.options.private ?? state.topics.has(id);

@@ -1,14 +1,28 @@
+import { filtersOf } from '../../../proto/shared/text/topics/subscription-filters.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { GroupDefinition } from '../groups/group-definition.ts';
 import { FilterTrie } from '../routing/filter-trie.ts';
+import { hasEnded, mayNeed, neededPeriods, periodsAfterChange } from './filter-periods.ts';
 
-const routesOf = ({ routes, filter }: GroupDefinition) => routes ?? [filter];
+/** The filters by which a subscription gets new messages. */
+export const routesOf = (definition: GroupDefinition): readonly string[] =>
+  definition.routes ?? filtersOf(definition);
+
+const removedFiltersOf = ({ filterPeriods = [] }: GroupDefinition): string[] =>
+  filterPeriods.filter(hasEnded).map(({ filter }) => filter);
+
+const hasSeveral = ({ definition: { routes, filters } }: DeliveryGroup): boolean =>
+  routes !== undefined || filters !== undefined;
 
 /** The subscriptions of a partition, by the addresses that they get. */
 export class SubscriptionRoutes {
   readonly #trie = new FilterTrie<DeliveryGroup>();
-  /** The `$share` groups that have routes. Several routes of one group may match an address. */
-  readonly #routed = new Set<DeliveryGroup>();
+  /** The subscriptions by their removed filters. They may hold messages that only these match. */
+  readonly #removed = new FilterTrie<DeliveryGroup>();
+  /** The subscriptions with several filters or routes. More than one may match an address. */
+  readonly #several = new Set<DeliveryGroup>();
+  /** The subscriptions that have periods of filters (filter-periods.ts). */
+  readonly #changed = new Set<DeliveryGroup>();
   /**
    * The `$share` groups that have lost a route. They may hold older messages that match none of
    * their routes.
@@ -20,48 +34,93 @@ export class SubscriptionRoutes {
   }
 
   add(group: DeliveryGroup): void {
-    if (!group.isSubscription) {
-      return;
-    }
-    for (const route of routesOf(group.definition)) {
+    const { definition } = group;
+    for (const route of routesOf(definition)) {
       this.#trie.add(route.split('/'), group);
     }
-    if (group.definition.routes) {
-      this.#routed.add(group);
+    for (const filter of removedFiltersOf(definition)) {
+      this.#removed.add(filter.split('/'), group);
     }
-    if (group.definition.narrowedAt) {
+    if (hasSeveral(group)) {
+      this.#several.add(group);
+    }
+    if (definition.filterPeriods) {
+      this.#changed.add(group);
+    }
+    if (definition.routes && definition.narrowedAt) {
       this.#narrowed.add(group);
     }
   }
 
   remove(group: DeliveryGroup): void {
-    if (!group.isSubscription) {
-      return;
-    }
     for (const route of routesOf(group.definition)) {
       this.#trie.remove(route.split('/'), group);
     }
-    this.#routed.delete(group);
+    for (const filter of removedFiltersOf(group.definition)) {
+      this.#removed.remove(filter.split('/'), group);
+    }
+    this.#several.delete(group);
+    this.#changed.delete(group);
     this.#narrowed.delete(group);
   }
 
   /** Gives a group the definition of the log entry at `offset`. */
   redefine(group: DeliveryGroup, definition: GroupDefinition, offset: number): void {
-    const routes = new Set(routesOf(definition));
-    const narrowedAt = routesOf(group.definition).every((one) => routes.has(one))
-      ? group.definition.narrowedAt
-      : offset;
+    const before = new Set(routesOf(group.definition));
+    const after = new Set(routesOf(definition));
+    const narrowedAt = before.isSubsetOf(after) ? group.definition.narrowedAt : offset;
+    // The routes of a `$share` group have no periods, because it has no seek and no backfill.
+    const isShared = definition.routes !== undefined;
+    const widenedAt = isShared || after.isSubsetOf(before) ? group.definition.widenedAt : offset;
+    const periods = isShared ? [] : periodsAfterChange(group, filtersOf(definition), offset);
+    this.#replace(group, {
+      ...definition,
+      ...(narrowedAt && { narrowedAt }),
+      ...(widenedAt && { widenedAt }),
+      ...(periods.length > 0 && { filterPeriods: periods }),
+    });
+  }
+
+  /** Forgets the periods that a trim has made needless. Returns the subscriptions that had any. */
+  trim(below: number): DeliveryGroup[] {
+    const trimmed: DeliveryGroup[] = [];
+    for (const group of [...this.#changed]) {
+      const { filterPeriods, ...definition } = group.definition;
+      const needed = neededPeriods(group, below);
+      if (needed.length < filterPeriods!.length) {
+        this.#replace(group, {
+          ...definition,
+          ...(needed.length > 0 && { filterPeriods: needed }),
+        });
+        trimmed.push(group);
+      }
+    }
+    return trimmed;
+  }
+
+  #replace(group: DeliveryGroup, definition: GroupDefinition): void {
     this.remove(group);
-    group.define({ ...definition, ...(narrowedAt && { narrowedAt }) });
+    group.define(definition);
     this.add(group);
   }
 
+  /** The subscriptions that get a new message with this address, each once. */
   matches(address: string): DeliveryGroup[] {
     if (this.isEmpty) {
       return [];
     }
     const groups = this.#trie.matches(address.split('/'));
-    return groups.length > 1 && this.#routed.size > 0 ? [...new Set(groups)] : groups;
+    const mayRepeat = groups.length > 1 && this.#several.size > 0 && groups.some(hasSeveral);
+    return mayRepeat ? [...new Set(groups)] : groups;
+  }
+
+  /** The subscriptions with a present or a removed filter that matches the address, each once. */
+  everMatching(address: string): DeliveryGroup[] {
+    const present = this.matches(address);
+    if (this.#removed.size === 0) {
+      return present;
+    }
+    return [...new Set([...present, ...this.#removed.matches(address.split('/'))])];
   }
 
   /** Whether a subscription may still need the message at this offset and address. */
@@ -71,6 +130,6 @@ export class SubscriptionRoutes {
         return true;
       }
     }
-    return this.matches(address).some((group) => group.isRetained(offset));
+    return this.everMatching(address).some((group) => mayNeed(group, offset, address));
   }
 }

@@ -65,7 +65,8 @@ export class MessageSampler {
     }
     for await (const { offset, entry } of this.#reader.entries(offsets)) {
       const { message, timestamp } = entry;
-      const belongs = message && (isOwn(offset) || belongsTo(this.#source, this.#group, message));
+      const belongs =
+        message && (isOwn(offset) || belongsTo(this.#source, this.#group, offset, message));
       const isRead = belongs && !this.#isDeleted(offset);
       const traits = isRead ? await this.#source.timeSlicer.finish(traitsOf(message)) : undefined;
       const times = { sentAt: timestamp ?? 0, dueAt: message?.dueAt ?? 0 };

@@ -7,6 +7,7 @@ import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { historyStartOf } from '../../core/log/history-start.ts';
 import { isStaged, scheduledAt } from '../../core/postpone/postponed-state-lookups.ts';
 import { isHiddenByAdoption } from '../../core/topics/adopted-topic-privacy.ts';
+import { matchedAt } from '../../core/topics/filter-periods.ts';
 import type {
   MessageEvent,
   MessageState,
@@ -26,6 +27,7 @@ import { endSearchOf } from './await-message-ends.ts';
 import { keyPositionOf, postponedFields } from './browse-group.ts';
 import { droppedReasons, messageEventOf } from './message-event.ts';
 import { polledJobCacheOf } from './polled-job-cache.ts';
+import { isGivenByFilters, isInStateTable } from './scan-group-history.ts';
 
 /**
  * The state of a message in its queue or in each subscription. Rejects with `message_gone` or
@@ -53,7 +55,9 @@ export async function messageStatus(
   const groups = await groupsOf(source, offset, message);
   if (groups.length > 0 || address !== '') {
     // Start the searches before the next await, so that the events match the reported state.
-    const searches = history ? groups.map((group) => beginHistory(source, group, offset)) : [];
+    const searches = history
+      ? groups.map((group) => beginHistory(source, group, offset, address))
+      : [];
     const states = await Promise.all(
       groups.map((group) => statusIn(source, group, { offset, bytes, publishedAt })),
     );
@@ -119,7 +123,7 @@ async function groupsOf(
     return queue === undefined ? [] : [queue];
   }
   const groups: DeliveryGroup[] = [];
-  for (const group of state.subscriptionsOf(address)) {
+  for (const group of state.possibleHoldersOf(address)) {
     if (await isMatch(source, group, offset, message)) {
       groups.push(group);
     }
@@ -220,16 +224,19 @@ async function isMatch(
   if (!message.address) {
     return group.id === message.stream;
   }
-  if (!state.subscriptionsOf(message.address).includes(group)) {
+  if (!state.possibleHoldersOf(message.address).includes(group)) {
     return false;
   }
-  if (group.returned.has(offset) || group.scheduled.has(offset) || group.dead.has(offset)) {
+  if (isInStateTable(group, offset)) {
     return true;
   }
   if (group.live > 0 && group.isWaitingInOrder(offset)) {
     return (await offsetsFrom(source, group.id, offset, 1))?.offsets[0] === offset;
   }
-  return hasEndedIn(source, group, offset, message);
+  return (
+    isGivenByFilters(source, group, offset, message.address) &&
+    hasEndedIn(source, group, offset, message)
+  );
 }
 
 /** Whether this subscription is known to have finished with the message, for example by an ack. */
@@ -298,6 +305,8 @@ interface HistorySearch {
   readonly isSubscription: boolean;
   /** Whether a later message replaced this one. The scan then reads the queue's messages too. */
   readonly isReplaced: boolean;
+  /** Whether only a seek gave the message to the subscription, by a filter that was added later. */
+  readonly cameBySeek: boolean;
   readonly events: MessageEvent[];
   /** Whether the message's delivery history can have no more events, so the log scan can stop. */
   isOver: boolean;
@@ -305,7 +314,12 @@ interface HistorySearch {
   isIncomplete: boolean;
 }
 
-function beginHistory({ log }: QuerySource, group: DeliveryGroup, offset: number): HistorySearch {
+function beginHistory(
+  { log }: QuerySource,
+  group: DeliveryGroup,
+  offset: number,
+  address = '',
+): HistorySearch {
   // A message that still waits in log order has no events.
   const isOver = group.live > 0 && group.isWaitingInOrder(offset);
   return {
@@ -314,6 +328,8 @@ function beginHistory({ log }: QuerySource, group: DeliveryGroup, offset: number
     deadLetterEntry: group.dead.get(offset)?.at,
     isSubscription: group.isSubscription,
     isReplaced: group.ended.outcomeAt(offset) === Outcome.DROPPED_CANCELLED,
+    cameBySeek:
+      group.definition.widenedAt !== undefined && !matchedAt(log.state, group, offset, address),
     events: [],
     isOver,
     isIncomplete: !isOver && historyStartOf(log) > offset + 1,
@@ -388,6 +404,10 @@ function recordEntry(
   const before = events.at(-1) ?? (isIncomplete ? 'unknown' : undefined);
   const event = messageEventOf(entry, entryOffset, { group, offset }, before);
   if (event === undefined) {
+    return;
+  }
+  // Until that seek, an entry whose interval covers the offset was about another message.
+  if (search.cameBySeek && before === undefined && event.type !== 'again') {
     return;
   }
   events.push(event);

@@ -7,6 +7,7 @@ import type { ReadRow } from '../../core/dispatch/decode-picked-messages.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { historyStartOf } from '../../core/log/history-start.ts';
 import { isHiddenByAdoption } from '../../core/topics/adopted-topic-privacy.ts';
+import { matchedAt } from '../../core/topics/filter-periods.ts';
 import { groupIn, type QuerySource } from '../queries/query-source.ts';
 import { lastOffsets, type SearchRange } from './scan-offset-index.ts';
 
@@ -43,16 +44,41 @@ export async function candidatesIn(
   return rows.filter(({ stream }) => mayBelong(stream)).map(({ offset }) => offset);
 }
 
-/** Whether a message from `candidatesIn` belongs to the group. */
-export function belongsTo(
-  { log, catalog }: QuerySource,
+/** Whether a subscription holds a message by its offset: requeued, scheduled or dead. */
+export const isInStateTable = (group: DeliveryGroup, offset: number): boolean =>
+  group.returned.has(offset) || group.scheduled.has(offset) || group.dead.has(offset);
+
+/**
+ * Whether a subscription's filters gave it a message. A finished message must also match today's
+ * filters, because only those need a permission.
+ */
+export function isGivenByFilters(
+  { log: { state } }: QuerySource,
   group: DeliveryGroup,
-  message: IMessage,
+  offset: number,
+  address: string,
 ): boolean {
   return (
-    !group.isSubscription ||
-    (log.state.subscriptionsOf(message.address ?? '').includes(group) &&
-      !isHiddenByAdoption(log.state, catalog, group, message))
+    matchedAt(state, group, offset, address) &&
+    (group.definition.filterPeriods === undefined ||
+      group.isRetained(offset) ||
+      state.subscriptionsOf(address).includes(group))
+  );
+}
+
+/** Whether a message from `candidatesIn` belongs to the group. */
+export function belongsTo(
+  source: QuerySource,
+  group: DeliveryGroup,
+  offset: number,
+  message: IMessage,
+): boolean {
+  if (!group.isSubscription || (group.definition.filterPeriods && isInStateTable(group, offset))) {
+    return true;
+  }
+  return (
+    isGivenByFilters(source, group, offset, message.address ?? '') &&
+    !isHiddenByAdoption(source.log.state, source.catalog, group, message)
   );
 }
 
@@ -67,7 +93,7 @@ export function isOwnRow(source: QuerySource, id: number, { offset, bytes }: Rea
     return true;
   }
   const { timestamp, message } = Entry.decode(bytes);
-  if (!message || !belongsTo(source, group, message)) {
+  if (!message || !belongsTo(source, group, offset, message)) {
     return false;
   }
   const { fill, createdAt } = group.definition;

@@ -42,6 +42,7 @@ export function encodeGroupState(
     seekTime: group.seek?.time ?? 0,
     seekNext: group.seek === undefined ? 0 : group.seek.next + 1,
     seekUntil: group.movedAt,
+    seekWidenedAt: group.seek?.widenedAt || null,
     handedOver: [...group.leaseHandover.handedOver],
     adopted: [...group.leaseHandover.adopted],
     recentDeliveries: [...group.leaseHandover.recentDeliveries],
@@ -166,8 +167,20 @@ function setsOf(
   return sets;
 }
 
-function seekOf({ seekFrom, seekTime, seekNext, seekUntil }: State): Seek | undefined {
+function seekOf({
+  seekFrom,
+  seekTime,
+  seekNext,
+  seekUntil,
+  seekWidenedAt,
+}: State): Seek | undefined {
   return seekNext === 0
     ? undefined
-    : { from: seekFrom, time: seekTime, next: seekNext - 1, until: seekUntil };
+    : {
+        from: seekFrom,
+        time: seekTime,
+        next: seekNext - 1,
+        until: seekUntil,
+        widenedAt: seekWidenedAt,
+      };
 }

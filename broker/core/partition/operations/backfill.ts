@@ -3,6 +3,7 @@ import { messageSize } from '../../groups/data-partition-state.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import { orderFieldsOf } from '../../groups/order/order-index.ts';
 import { isHiddenByAdoption, lacksTopicChange } from '../../topics/adopted-topic-privacy.ts';
+import { matchedAt } from '../../topics/filter-periods.ts';
 import { skippableMessages } from '../../topics/skip-to-time-hint.ts';
 import type { InputOf } from '../input-and-effect-types.ts';
 import { LeaderPart } from '../leader-part.ts';
@@ -14,7 +15,8 @@ const retryMs = 1_000;
  * Backfills a subscription that starts in the past. It reads the log in batches, and appends one
  * entry per batch that lists the matching messages. Replay and followers therefore never search the
  * log. New messages do not reach the subscription during the backfill. The last entry covers the
- * log up to itself, so no message is missed or counted twice.
+ * log up to itself, so no message is missed or counted twice. Each message is matched by the
+ * filters at its offset, so a change of filters during the backfill applies only to later ones.
  */
 export class Backfill extends LeaderPart {
   /**
@@ -76,6 +78,11 @@ export class Backfill extends LeaderPart {
       this.#matching(group, offset, Entry.decode(bytes), kept),
     );
     const done = next >= highWatermark;
+    if (done && suffix.some(({ entry }) => entry.groupDefined?.id === id)) {
+      // That entry may change the filters for the messages after it.
+      this.#retryLater(id);
+      return;
+    }
     if (!done && messages.length === 0) {
       // An empty slice gets no entry. Otherwise many parallel fills could grow the log faster than
       // they read it.
@@ -117,7 +124,7 @@ export class Backfill extends LeaderPart {
     if (offset < (kept.get(message.stream ?? 0) ?? Number.POSITIVE_INFINITY)) {
       return [];
     }
-    if (!state.subscriptionsOf(message.address).includes(group)) {
+    if (!matchedAt(state, group, offset, message.address)) {
       return [];
     }
     if (isHiddenByAdoption(state, this.leader.catalog?.(), group, message)) {

@@ -12,6 +12,7 @@ import type { DeliveryGroup, Seek } from '../../groups/delivery-group.ts';
 import { backlogStart, isSeekStalled } from '../../groups/group-seek.ts';
 import { orderFieldsOf } from '../../groups/order/order-index.ts';
 import { isHiddenByAdoption, lacksTopicChange } from '../../topics/adopted-topic-privacy.ts';
+import { matchedAt } from '../../topics/filter-periods.ts';
 import { skippableMessages } from '../../topics/skip-to-time-hint.ts';
 import type { InputOf } from '../input-and-effect-types.ts';
 import { LeaderPart } from '../leader-part.ts';
@@ -23,6 +24,8 @@ const retryMs = 1_000;
 interface Slice {
   readonly skipped: EndingMessage[];
   readonly again: IFilledMessage[];
+  /** The waiting messages that leave the log order, to make way for those of an added filter. */
+  readonly requeued: EndingMessage[];
   readonly kept: ReadonlyMap<number, number>;
   /** In a seek by time, the offset of the first message to deliver, once it is found. */
   begin: number | undefined;
@@ -40,6 +43,7 @@ interface Slice {
  *   letters stay dead.
  * - All leases end when the seek begins: a consumer must not settle a message that a batch names.
  * - Until the seek is done, only messages that it has processed are delivered.
+ * - It skips any waiting message, but delivers again only by the filters that it began with.
  * - A purge ends a seek. Otherwise a stalled seek could wait for consumers for ever.
  */
 export class SeekHandler extends LeaderPart {
@@ -186,9 +190,10 @@ export class SeekHandler extends LeaderPart {
       this.tickAt = this.leader.now + retryMs;
       return;
     }
-    const rows = this.#withoutHoles(group, slice.rows, ownOffsets, knownEnd);
-    if (rows !== undefined) {
-      this.#append(group, this.#sliceOf(group, group.seek, rows), next, next >= group.seek.until);
+    const holes = this.#holesAmong(group, slice.rows, ownOffsets, knownEnd);
+    if (holes !== undefined) {
+      const batch = this.#sliceOf(group, group.seek, slice.rows, holes);
+      this.#append(group, batch, next, next >= group.seek.until);
       return;
     }
     this.leader.seeking.add(id);
@@ -217,35 +222,30 @@ export class SeekHandler extends LeaderPart {
   }
 
   /**
-   * Filters the log entries read for a seek: removes messages that the subscription's backfill
-   * skipped. Returns undefined if the stored message index must be read first.
+   * Finds the log entries that seem to wait in the subscription, but are not its messages. They lie
+   * inside the interval of a waiting message, so only the index shows that. Returns undefined if
+   * the stored message index must be read first.
    */
-  #withoutHoles(
+  #holesAmong(
     group: DeliveryGroup,
     rows: readonly ReadRow[],
     ownOffsets: ReadonlySet<number>,
     knownEnd: number,
-  ): readonly ReadRow[] | undefined {
-    if (group.definition.fill === undefined) {
-      return rows;
+  ): ReadonlySet<number> | undefined {
+    const holes = new Set<number>();
+    if (followsFilters(group)) {
+      return holes;
     }
-    // Such a message lies inside the interval of a waiting message, so only the index shows that it
-    // was skipped.
-    const own: ReadRow[] = [];
-    for (const row of rows) {
-      const run =
-        group.isWaitingInOrder(row.offset) &&
-        row.offset >= knownEnd &&
-        this.#isOwnAt(group, row.offset);
-      if (run === 'stored') {
+    for (const { offset } of rows.filter((row) => group.isWaitingInOrder(row.offset))) {
+      const isOwn = offset < knownEnd ? ownOffsets.has(offset) : this.#isOwnAt(group, offset);
+      if (isOwn === 'stored') {
         return undefined;
       }
-      const isOwn = row.offset < knownEnd ? ownOffsets.has(row.offset) : run;
-      if (isOwn || !group.isWaitingInOrder(row.offset)) {
-        own.push(row);
+      if (!isOwn) {
+        holes.add(offset);
       }
     }
-    return own;
+    return holes;
   }
 
   #isOwnAt({ id }: DeliveryGroup, offset: number): boolean | 'stored' {
@@ -255,7 +255,7 @@ export class SeekHandler extends LeaderPart {
 
   #append(
     group: DeliveryGroup,
-    { skipped, again, begin }: Slice,
+    { skipped, again, requeued, begin }: Slice,
     until: number,
     done: boolean,
   ): void {
@@ -264,12 +264,15 @@ export class SeekHandler extends LeaderPart {
     const batch = {
       ...settledFieldsOf(id, skipped, ''),
       again,
+      requeued: requeued.flatMap(({ offset, size }) => [offset, size]),
       until,
       done,
       from: begin === undefined ? 0 : begin + 1,
     };
     this.leader.seeking.add(id);
-    const offset = this.leader.endUnleased(dispatcher, skipped, { sought: batch });
+    const offset = this.leader.endUnleased(dispatcher, [...skipped, ...requeued], {
+      sought: batch,
+    });
     this.leader.locks.lockUntil(offset, dispatcher);
     this.leader.pending.add(
       offset,
@@ -319,28 +322,67 @@ export class SeekHandler extends LeaderPart {
     });
   }
 
-  #sliceOf(group: DeliveryGroup, seek: Seek, rows: readonly ReadRow[]): Slice {
-    const { state: partitionState } = this.leader;
+  #sliceOf(
+    group: DeliveryGroup,
+    seek: Seek,
+    rows: readonly ReadRow[],
+    holes: ReadonlySet<number>,
+  ): Slice {
     const kept = this.leader.retentionStarts();
-    const slice: Slice = { skipped: [], again: [], kept, begin: undefined, waitingEnd: 0 };
+    const slice: Slice = {
+      skipped: [],
+      again: [],
+      requeued: [],
+      kept,
+      begin: undefined,
+      waitingEnd: 0,
+    };
     for (const { offset, bytes } of rows) {
       const entry = Entry.decode(bytes);
-      const { message } = entry;
-      if (!message?.address || !partitionState.subscriptionsOf(message.address).includes(group)) {
+      const role = this.#roleOf(group, offset, entry, holes.has(offset));
+      if (role === undefined) {
         continue;
       }
       const isBefore = slice.begin === undefined && isBeforeSeek(seek, offset, entry);
       if (!isBefore && seek.time > 0) {
         slice.begin ??= offset;
       }
-      const state = group.stateOf(offset);
-      if (state === 'waiting' || state === 'scheduled') {
-        this.#waits(slice, group, offset, message, isBefore);
-      } else if (!isBefore && state !== 'dead') {
+      if (role === 'live') {
+        this.#waits(slice, group, offset, entry.message!, isBefore);
+      } else if (role === 'absent' && !isBefore) {
         this.#add(slice, group, offset, entry);
       }
     }
     return slice;
+  }
+
+  /**
+   * What a log entry is to a seeking subscription. An `absent` message matches its filters, and has
+   * ended or never arrived. Undefined if the seek ignores the entry.
+   */
+  #roleOf(
+    group: DeliveryGroup,
+    offset: number,
+    { message }: IEntry,
+    isHole: boolean,
+  ): 'live' | 'dead' | 'absent' | undefined {
+    if (!message?.address) {
+      return undefined;
+    }
+    const { until, widenedAt } = group.seek!;
+    const matches = matchedAt(this.leader.state, group, until, message.address);
+    if (isHole) {
+      // The other holes are messages that a backfill has left out.
+      return matches && offset < widenedAt ? 'absent' : undefined;
+    }
+    const state = group.stateOf(offset);
+    if (state === 'waiting' || state === 'scheduled') {
+      return matches || !followsFilters(group) ? 'live' : undefined;
+    }
+    if (!matches) {
+      return undefined;
+    }
+    return state === 'dead' ? state : 'absent';
   }
 
   #waits(
@@ -356,10 +398,12 @@ export class SeekHandler extends LeaderPart {
       slice.waitingEnd = offset + 1;
     }
     // Leaves out messages that another entry already ends.
-    if (!isBefore || this.leader.dispatcherOf(group).isTaken(offset)) {
+    const isRequeued = isInOrder && offset < group.seek!.widenedAt;
+    if (!(isBefore || isRequeued) || this.leader.dispatcherOf(group).isTaken(offset)) {
       return;
     }
-    slice.skipped.push({ offset, from, size: messageSize(message), isReturned: !isInOrder });
+    const list = isBefore ? slice.skipped : slice.requeued;
+    list.push({ offset, from, size: messageSize(message), isReturned: !isInOrder });
   }
 
   /**
@@ -401,6 +445,11 @@ export class SeekHandler extends LeaderPart {
       ...fields,
     });
   }
+}
+
+/** Whether a subscription got exactly the messages since its start that match today's filters. */
+function followsFilters({ definition: { fill, narrowedAt, widenedAt } }: DeliveryGroup): boolean {
+  return fill === undefined && narrowedAt === undefined && widenedAt === undefined;
 }
 
 function isBeforeSeek({ from, time }: Seek, offset: number, { timestamp }: IEntry): boolean {

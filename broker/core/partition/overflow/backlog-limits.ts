@@ -8,8 +8,11 @@ import { sumOf } from '../../../../proto/shared/sum.ts';
 import type { EndingMessage } from '../../dispatch/leases/lease.ts';
 import { type DataPartitionState, messageSize } from '../../groups/data-partition-state.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
+import { decodeDefinition } from '../../groups/group-definition.ts';
 import type { MessageAmount } from '../../groups/miscounted-group-rules.ts';
 import type { PartitionLog } from '../../log/partition-log.ts';
+import { routesMatching } from '../../routing/filter-trie.ts';
+import { routesOf } from '../../topics/subscription-routes.ts';
 import { EvictionPicker } from './eviction-picker.ts';
 
 const nothing: MessageAmount = { count: 0, bytes: 0 };
@@ -181,6 +184,11 @@ export class BacklogLimits {
   readonly #groups = new Map<number, BacklogLimit>();
   /** Size-limited groups that have uncommitted log entries. */
   readonly #touched = new Set<BacklogLimit>();
+  /**
+   * The filters of the subscriptions that have an uncommitted definition. They apply to the
+   * messages after it, and the partition's state does not know them yet.
+   */
+  readonly #nextRoutes = new Map<BacklogLimit, readonly string[]>();
   #subscriptions = 0;
 
   constructor(log: PartitionLog<DataPartitionState>) {
@@ -201,6 +209,7 @@ export class BacklogLimits {
     this.isEmpty = true;
     this.due.clear();
     this.#touched.clear();
+    this.#nextRoutes.clear();
     this.#subscriptions = 0;
     for (const group of this.#log.state.groups.values()) {
       this.#add(group);
@@ -236,6 +245,7 @@ export class BacklogLimits {
     this.isEmpty = this.#groups.size === 0;
     this.due.delete(limited);
     this.#touched.delete(limited);
+    this.#nextRoutes.delete(limited);
     if (limited.group.isSubscription) {
       this.#subscriptions -= 1;
     }
@@ -288,8 +298,20 @@ export class BacklogLimits {
     if (this.#subscriptions === 0) {
       return [];
     }
-    const reached = this.#log.state.subscriptionsOf(address);
-    return reached.flatMap(({ id }) => this.#named(id)).filter(({ isFilling }) => !isFilling);
+    const reached = this.#log.state.subscriptionsOf(address).flatMap(({ id }) => this.#named(id));
+    const all = this.#nextRoutes.size === 0 ? reached : this.#byNextRoutes(reached, address);
+    return all.filter(({ isFilling }) => !isFilling);
+  }
+
+  /** Corrects the subscriptions that an address reaches by their uncommitted definitions. */
+  #byNextRoutes(reached: readonly BacklogLimit[], address: string): BacklogLimit[] {
+    const corrected = reached.filter((limited) => !this.#nextRoutes.has(limited));
+    for (const [limited, routes] of this.#nextRoutes) {
+      if (routesMatching(routes, address).length > 0) {
+        corrected.push(limited);
+      }
+    }
+    return corrected;
   }
 
   #concerned({
@@ -300,9 +322,13 @@ export class BacklogLimits {
     filled,
     sought,
     seekBegun,
+    groupDefined,
   }: IEntry): readonly BacklogLimit[] {
     if (message) {
       return this.reachedBy(message);
+    }
+    if (groupDefined) {
+      return groupDefined.filter ? this.#named(groupDefined.id) : [];
     }
     return this.#named((settled ?? redriven ?? purged ?? filled ?? sought ?? seekBegun)?.group);
   }
@@ -313,6 +339,10 @@ export class BacklogLimits {
   }
 
   #apply(limited: BacklogLimit, offset: number, entry: IEntry): void {
+    if (entry.groupDefined) {
+      this.#nextRoutes.set(limited, routesOf(decodeDefinition(entry.groupDefined)));
+      return;
+    }
     const { message, settled, redriven, purged, filled, sought, seekBegun } = entry;
     if (message?.replaces) {
       limited.settled(liveAmountReplacedBy(message));

@@ -1,3 +1,4 @@
+import { withFilterChanges } from './filter-change-profile.ts';
 import { type SeedOptions, seedCommand } from './seed-options.ts';
 import { Simulation } from './simulation.ts';
 import type { SimulationReport } from './simulation-types.ts';
@@ -10,6 +11,7 @@ interface Options extends SeedOptions {
   readonly images?: true;
   readonly retries?: true;
   readonly postpones?: true;
+  readonly filters?: true;
   readonly deadTo?: true;
   readonly unique?: true;
 }
@@ -37,6 +39,7 @@ const values = seedCommand('simulate', 200)
   )
   .option('--retries', 'add a client that makes retrying and delayed messages ready early')
   .option('--postpones', 'add a client that postpones and deletes the matches of searches')
+  .option('--filters', 'give subscriptions several filters, and change them')
   .option('--dead-to', 'move dead letters to other queues')
   .option('--unique', 'hold dedup ids until their messages end, and replace messages')
   .parse()
@@ -98,6 +101,9 @@ function run(seed: number, options: { traceLines?: number } = {}): Promise<Simul
     ...options,
     cluster: values.cluster,
     ...((retries || postpones) && { change: (drawn) => ({ ...drawn, retries, postpones }) }),
+    ...(values.filters && {
+      change: (drawn) => withFilterChanges({ ...drawn, retries, postpones }),
+    }),
     deadTo: values.deadTo,
     unique: values.unique,
     ...(values.disasters && { disaster: true }),
@@ -117,6 +123,7 @@ function modeFlags(): string {
     'images',
     'retries',
     'postpones',
+    'filters',
     'deadTo',
     'unique',
   ] as const;

@@ -59,6 +59,7 @@ function drawAdministrator(random: Random): TopicAdministratorHabits {
       subscribe: 8,
       unsubscribe: random.between(0, 2),
       update: random.between(0, 1),
+      changeFilters: 0,
       pause: random.between(0, 1),
       resume: 2,
       purge: random.between(0, 1),

@@ -73,11 +73,11 @@ function auditPartitionContents({ catalog, models, ledger }: Audited): void {
       catalog.partitionsOf(definition, models.size).includes(partition);
     const expected = catalog.definitions
       .filter(isHere)
-      .map((one) => `${one.id} ${one.filter} ${catalog.fillOf(one, partition)}`);
+      .map((one) => `${one.id} ${one.filters} ${catalog.fillOf(one, partition)}`);
     const found = [
       ...[...queues.values()]
         .filter(isStanding)
-        .map(({ id, filter, fill }) => `${id} ${filter} ${fill}`),
+        .map(({ id, filterSets, fill }) => `${id} ${filterSets.at(-1)!.filters} ${fill}`),
       ...[...topics.values()].filter(isStanding).map(({ id }) => `${id}  nothing`),
     ];
     ledger.checks += 1;

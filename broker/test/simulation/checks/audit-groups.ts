@@ -14,6 +14,7 @@ import {
   type NaiveQueue,
 } from '../models/naive-queue.ts';
 import { codeOf, isTransient } from '../world.ts';
+import { auditFinished } from './audit-finished.ts';
 import type { Audited } from './audited.ts';
 import { compareStatus } from './compare-status.ts';
 
@@ -48,6 +49,7 @@ export async function auditGroup(simulation: Audited, group: LiveGroup): Promise
     auditIntervals(simulation, partition, queue);
     if (group.isSubscription) {
       auditLimit(simulation, queue);
+      await auditFinished(simulation, partition, queue);
     }
     if (!group.isSubscription) {
       await auditMessages(simulation, partition, queue);

@@ -1,7 +1,7 @@
 import { Entry } from '../../../../proto/log/protobuf-types.ts';
 import type { LogRow } from '../../../../storage-adapters/storage-adapter.ts';
 import { isRowRetained } from '../../../runtime/store/prune.ts';
-import { reachesNaively } from '../models/naive-filter.ts';
+import { reachesAt } from '../models/naive-filter.ts';
 import type { NaivePartition } from '../models/naive-partition.ts';
 import { isHeld } from '../models/naive-queue.ts';
 import type { SimulatedNode } from '../simulated-node.ts';
@@ -126,12 +126,12 @@ function isNeeded(model: NaivePartition, offset: number): boolean {
     return true;
   }
   return [...model.queues.values()].some((queue) => {
-    if (queue.isRemoved || !reachesNaively(queue.filter, published)) {
-      return false;
-    }
     const next = queue.messages.find((message) => message.offset >= offset);
-    if (next?.offset === offset) {
-      return isHeld(next);
+    if (queue.isRemoved || next?.offset === offset) {
+      return !queue.isRemoved && isHeld(next!);
+    }
+    if (!reachesAt(queue, offset, published)) {
+      return false;
     }
     return (
       (queue.fill !== 'nothing' || queue.moves > 0) &&

@@ -2,6 +2,7 @@ import { partitionsOfTopic } from '../../../../proto/log/partition-hash.ts';
 import type { MessageStatus } from '../../../router/messages/message-types.ts';
 import type { ReadTopic, TopicMessage } from '../../../router/topics/topic-types.ts';
 import type { NaiveDefinition } from '../models/naive-catalog.ts';
+import { reachesToday } from '../models/naive-filter.ts';
 import type { NaivePartition } from '../models/naive-partition.ts';
 import { isHeld, type NaiveMessage, type NaiveQueue } from '../models/naive-queue.ts';
 import type { NaivePublished, NaiveTopic } from '../models/naive-topics.ts';
@@ -259,7 +260,8 @@ async function auditStatus(
   for (const [queue, message] of holdersOf(model, published)) {
     // A filled subscription forgets a message's outcome when the topic trims the message. The same
     // holds for a message that a seek brought back from before the subscription's start.
-    const isOwn = message.isOwn && !isForgotten;
+    // A finished message is shown only while a filter matches it.
+    const isOwn = message.isOwn && !isForgotten && reachesToday(queue, published);
     const isDue = isHeld(message) || (isOwn && (isKept || queue.fill === 'nothing'));
     compareStatus(simulation, id, message, shown.get(queue.name), isDue);
     shown.delete(queue.name);

@@ -1,5 +1,6 @@
 import { CreateTopic, TopicOptionsPatch } from '../../../../proto/http/topics.ts';
 import type { GroupOptions } from '../../../../proto/options.ts';
+import { filtersOf } from '../../../../proto/shared/text/topics/subscription-filters.ts';
 import type { SubscriptionStart } from '../../../router/lists/view-types.ts';
 import type { ReadTopic, TopicMessage } from '../../../router/topics/topic-types.ts';
 import type { Random } from '../random.ts';
@@ -21,6 +22,7 @@ type SubscriptionChore =
   | 'subscribe'
   | 'unsubscribe'
   | 'update'
+  | 'changeFilters'
   | 'pause'
   | 'resume'
   | 'purge'
@@ -86,6 +88,7 @@ export class TopicAdministrator implements Participant {
       subscribe: () => this.#subscribe(subscription),
       unsubscribe: () => this.#unsubscribe(subscription),
       update: () => this.#update(subscription),
+      changeFilters: () => this.#changeFilters(subscription),
       pause: () => this.#pause(subscription, true),
       resume: () => this.#pause(subscription, false),
       purge: () => this.#groups.purge(subscription),
@@ -170,13 +173,17 @@ export class TopicAdministrator implements Participant {
   async #subscribe(name: string): Promise<void> {
     const { subscriptions, actor, topicLedger } = this.#world;
     const removals = subscriptions.removals(name);
-    const reading = { filter: this.#filter(), start: this.#start() };
+    const filter = this.#filter();
+    const [topic] = filter.split('/');
+    const hasSeveral = this.#habits.chores.changeFilters > 0 && !/[*+#]/.test(topic!);
+    const filters = hasSeveral ? { filters: this.#filtersIn(topic!) } : { filter };
+    const reading = { ...filters, start: this.#start() };
     // Key order cannot be changed, and this call may update an existing subscription. So the name
     // decides.
     const ordered = name === this.#world.subscriptions.names[1] ? 'key' : 'none';
     const options = { ...this.#options(), ordered } as const;
     const expected = ['subscription_exists', 'subscription_not_found', 'topic_not_found'] as const;
-    const what = `subscribes ${name} to ${reading.filter} from ${JSON.stringify(reading.start)}`;
+    const what = `subscribes ${name} to ${filters.filters ?? filter} from ${JSON.stringify(reading.start)}`;
     const outcome = await this.#attempt(what, expected, async (router) => {
       await router.subscriptions.put(actor, name, reading, options);
       const isStanding = subscriptions.removals(name) === removals && !subscriptions.mayGo(name);
@@ -198,6 +205,15 @@ export class TopicAdministrator implements Participant {
     const first = this.#random.chance(0.65)
       ? this.#random.pick(this.#plans).name
       : this.#random.pick(['*', '+', '#']);
+    return this.#filterFrom(first);
+  }
+
+  /** Draws up to four filters of a topic. They often overlap. */
+  #filtersIn(topic: string): string[] {
+    return Array.from({ length: this.#random.between(1, 4) }, () => this.#filterFrom(topic));
+  }
+
+  #filterFrom(first: string): string {
     const wishes = [...levels, '*', '+', '#', '#'];
     const others = Array.from({ length: this.#random.between(0, 3) }, () =>
       this.#random.pick(wishes),
@@ -269,6 +285,20 @@ export class TopicAdministrator implements Participant {
     const options = this.#options();
     await this.#attempt(`updates ${name}`, ['subscription_not_found'], async (router) => {
       await router.subscriptions.update(this.#world.actor, name, options);
+    });
+  }
+
+  /** Keeps some of a subscription's filters, and adds others. */
+  async #changeFilters(name: string): Promise<void> {
+    const { actor } = this.#world;
+    // The filter may begin with a wildcard, or the name may by now belong to another topic.
+    const expected = ['subscription_not_found', 'invalid_filter'] as const;
+    await this.#attempt(`changes the filters of ${name}`, expected, async (router) => {
+      const before = filtersOf(await router.subscriptions.get(actor, name));
+      const kept = before.filter(() => this.#random.chance(0.5));
+      const isAdding = kept.length === 0 || this.#random.chance(0.6);
+      const added = isAdding ? this.#filtersIn(before[0]!.split('/')[0]!) : [];
+      await router.subscriptions.update(actor, name, { filters: [...kept, ...added] });
     });
   }
 

@@ -1,5 +1,6 @@
 import { partitionOfQueue, partitionsOfTopic } from '../../../../proto/log/partition-hash.ts';
 import { Entry, type IEntry } from '../../../../proto/log/protobuf-types.ts';
+import { filtersIn } from './naive-filter.ts';
 
 interface NaiveStart {
   readonly earliest: boolean;
@@ -16,8 +17,9 @@ export interface NaiveDefinition {
   readonly isPrivate: boolean;
   /** Whether every user may consume it. */
   readonly isShared: boolean;
-  /** A subscription's filter. */
+  /** A subscription's first filter at its creation. It names the topic of all its filters. */
   readonly filter: string;
+  readonly filters: readonly string[];
   /** The start position of a subscription that begins in the past. */
   readonly start: NaiveStart | undefined;
   /** A topic's number of partitions. */
@@ -90,15 +92,11 @@ export class NaiveCatalog {
   }
 
   #defineGroup(offset: number, defined: NonNullable<IEntry['groupDefined']>): void {
-    const { id, name, filter, start, ifDefinedAt } = defined;
+    const { id, name, filter, start } = defined;
     const access = accessOf(defined);
     const kind = filter ? 'subscription' : 'queue';
     if (id) {
-      const known = this.named(kind, name ?? '');
-      const isAsKnown = !ifDefinedAt || ifDefinedAt === known?.definedAt;
-      if (known?.id === id && isAsKnown) {
-        this.#stand({ ...known, ...access, owner: known.owner, definedAt: offset });
-      }
+      this.#changeGroup(offset, this.named(kind, name ?? ''), defined);
       return;
     }
     if (this.named(kind, name ?? '') !== undefined) {
@@ -114,10 +112,28 @@ export class NaiveCatalog {
       name: name ?? '',
       ...access,
       filter: filter ?? '',
+      filters: filtersIn(defined),
       start: start ? startOf(start) : undefined,
       partitions: 0,
       definedAt: offset,
     });
+  }
+
+  #changeGroup(
+    offset: number,
+    known: NaiveDefinition | undefined,
+    defined: NonNullable<IEntry['groupDefined']>,
+  ): void {
+    const { id, ifDefinedAt } = defined;
+    if (
+      known === undefined ||
+      known.id !== id ||
+      (ifDefinedAt && ifDefinedAt !== known.definedAt)
+    ) {
+      return;
+    }
+    const filters = defined.filters?.length ? defined.filters : known.filters;
+    this.#stand({ ...known, ...accessOf(defined), filters, owner: known.owner, definedAt: offset });
   }
 
   #defineTopic(offset: number, defined: NonNullable<IEntry['topicDefined']>): void {
@@ -131,6 +147,7 @@ export class NaiveCatalog {
       name: name ?? '',
       ...accessOf(defined),
       filter: '',
+      filters: [],
       start: undefined,
       partitions: partitions ?? 1,
       definedAt: offset,

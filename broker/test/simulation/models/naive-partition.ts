@@ -1,5 +1,5 @@
 import { Entry, type IEntry, Outcome, PurgeScope } from '../../../../proto/log/protobuf-types.ts';
-import { reachesNaively } from './naive-filter.ts';
+import { filtersIn, reachesAt } from './naive-filter.ts';
 import { NaiveInboxes } from './naive-inboxes.ts';
 import { mayReturnEarly, postpone, setPostponeRule, shownState } from './naive-postponing.ts';
 import {
@@ -203,7 +203,7 @@ export class NaivePartition {
   #applyToPartition(entry: IEntry): boolean {
     const { groupDefined, groupSealed, groupRemoved, trimmed, leases, epochStart } = entry;
     if (groupDefined) {
-      this.#define(groupDefined);
+      this.#define(this.#end - 1, groupDefined);
     } else if (groupSealed) {
       this.#seal(groupSealed);
     } else if (leases) {
@@ -343,7 +343,7 @@ export class NaivePartition {
     this.inboxes.publish(published, message);
     for (const queue of this.queues.values()) {
       const isReader = queue.filter !== '' && !queue.isRemoved && queue.filling === undefined;
-      if (isReader && reachesNaively(queue.filter, published)) {
+      if (isReader && reachesAt(queue, offset, published)) {
         accept(queue, published);
       }
     }
@@ -366,7 +366,7 @@ export class NaivePartition {
     const expected = this.#topics.kept.filter((one) => {
       const isInSlice =
         one.offset >= filling.from && one.offset < end && one.publishedAt >= filling.time;
-      return isInSlice && reachesNaively(queue.filter, one);
+      return isInSlice && reachesAt(queue, one.offset, one);
     });
     const offsets = (messages ?? []).map((one) => one.offset ?? 0);
     for (const one of expected) {
@@ -567,7 +567,7 @@ export class NaivePartition {
     }
   }
 
-  #define(defined: NonNullable<IEntry['groupDefined']>): void {
+  #define(offset: number, defined: NonNullable<IEntry['groupDefined']>): void {
     const id = defined.id ?? 0;
     const definedAt = defined.catalogOffset ?? 0;
     const maxAttempts = defined.options?.maxAttempts ?? 0;
@@ -581,6 +581,9 @@ export class NaivePartition {
     must(!known.isRemoved, `queue ${id} is defined again after its removal`);
     must(definedAt >= known.definedAt, `queue ${id} falls back to the definition of ${definedAt}`);
     known.definedAt = definedAt;
+    if (filtersIn(defined).join() !== known.filterSets.at(-1)!.filters.join()) {
+      known.filterSets.push({ offset, filters: filtersIn(defined) });
+    }
     if (definedAt > known.sealedFor) {
       known.sealedFor = 0;
     }

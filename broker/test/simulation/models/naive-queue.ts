@@ -1,4 +1,5 @@
 import { type IEntry, type IFilledMessage, Outcome } from '../../../../proto/log/protobuf-types.ts';
+import { filtersIn, type NaiveFilterSet } from './naive-filter.ts';
 import type { NaivePublished } from './naive-topics.ts';
 import { must } from './naive-violation.ts';
 
@@ -82,6 +83,8 @@ export interface NaiveSeek {
   readonly until: number;
   /** Next offset to scan. */
   readonly next: number;
+  /** The offset of the last added filter. Waiting messages below it are requeued. */
+  readonly widenedAt: number;
   /** The messages that had ended when the seek began. */
   readonly ended: ReadonlySet<NaiveMessage>;
 }
@@ -90,8 +93,12 @@ export interface NaiveSeek {
 export interface NaiveQueue {
   readonly id: number;
   readonly name: string;
-  /** A subscription's filter; empty for a queue. */
+  /** A subscription's first filter at its creation; empty for a queue. */
   readonly filter: string;
+  /** Every set of filters that the subscription has had, oldest first. */
+  readonly filterSets: NaiveFilterSet[];
+  /** A seek has taken all messages below this offset out of log order. */
+  requeuedBelow: number;
   /** The scan position while a subscription is filled with earlier messages. */
   filling: { readonly from: number; readonly time: number } | undefined;
   /** The offset and time from which the subscription is filled, or `nothing`. */
@@ -356,7 +363,7 @@ export function inIntervals(
   );
   const found: NaiveMessage[] = [];
   for (let index = 0; index < flat.length; index += 2) {
-    const from = flat[index]!;
+    const from = Math.max(flat[index]!, queue.requeuedBelow);
     const to = flat[index + 1]!;
     const isInside = ({ offset, from: begin }: NaiveMessage) =>
       begin !== undefined && offset >= from && offset < to;
@@ -374,7 +381,7 @@ export function inIntervals(
     }
     const firstFrom = inside[0]?.from;
     must(
-      !isExact || from === firstFrom,
+      !isExact || from === Math.max(firstFrom!, queue.requeuedBelow),
       `[${from}, ${to}) of queue ${queue.id} begins after ${firstFrom}: a gap stays`,
     );
     found.push(...inside);
@@ -423,6 +430,8 @@ export function newQueue(
     id,
     name: name ?? '',
     filter: filter ?? '',
+    filterSets: [{ offset: 0, filters: filtersIn(defined) }],
+    requeuedBelow: 0,
     fill: fill ? `${from} ${time}` : 'nothing',
     filling: fill ? { from, time } : undefined,
     isPaused: options?.paused ?? false,

@@ -1,5 +1,5 @@
 import { type ISeekBegun, type ISought, Outcome } from '../../../../proto/log/protobuf-types.ts';
-import { reachesNaively } from './naive-filter.ts';
+import { lastWidening, reachesAt } from './naive-filter.ts';
 import {
   acceptAgain,
   end,
@@ -39,7 +39,8 @@ export function beginSeek(queue: NaiveQueue, offset: number, begun: ISeekBegun, 
     return;
   }
   const ended = new Set(queue.messages.filter((message) => !isHeld(message)));
-  queue.seek = { from, time: begun.time ?? 0, until: offset, next: 0, ended };
+  const widenedAt = lastWidening(queue.filterSets);
+  queue.seek = { from, time: begun.time ?? 0, until: offset, next: 0, widenedAt, ended };
 }
 
 /**
@@ -62,6 +63,7 @@ export function applySought(
   );
   const slice = { ...seek, until: Math.min(until, seek.until) };
   passOver(queue, slice, sought);
+  requeue(queue, Math.min(slice.until, seek.widenedAt), sought);
   comeAgain(queue, slice, sought, kept, now);
   queue.seek = sought.done ? undefined : { ...seek, next: until };
 }
@@ -96,6 +98,20 @@ function passOver(
   }
 }
 
+/** Checks that a slice requeues exactly the messages that wait in log order below an offset. */
+function requeue(queue: NaiveQueue, below: number, { requeued }: ISought): void {
+  const expected = queue.messages.filter(
+    ({ state, isException, offset }) => state === 'waiting' && !isException && offset < below,
+  );
+  const said = (requeued ?? []).join();
+  const wanted = expected.flatMap(({ offset, size }) => [offset, size]).join();
+  must(said === wanted, `${queue.name} requeues ${said} and not ${wanted}`);
+  for (const message of expected) {
+    message.isException = true;
+  }
+  queue.requeuedBelow = Math.max(queue.requeuedBelow, below);
+}
+
 function comeAgain(
   queue: NaiveQueue,
   slice: NaiveSeek,
@@ -105,7 +121,7 @@ function comeAgain(
 ): void {
   const said = new Map((again ?? []).map((one) => [one.offset ?? 0, one]));
   for (const published of kept) {
-    if (!isInSlice(slice, published) || !reachesNaively(queue.filter, published)) {
+    if (!isInSlice(slice, published) || !reachesAt(queue, queue.movedAt, published)) {
       continue;
     }
     const { offset } = published;

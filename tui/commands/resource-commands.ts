@@ -56,8 +56,8 @@ interface OtherSetting<View> {
   read(options: NamedValues): object;
   /** The present value, as a form shows it. */
   typed(view: View): Readonly<Record<string, string>>;
-  /** Says what has changed, if anything has. */
-  changeText(before: View, after: View): string | undefined;
+  /** Says what an update has changed. */
+  changeText(before: View, after: View): string;
 }
 
 /**

@@ -3,7 +3,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
-import { type MqttNode, numbers, testsOnOneNode } from '../mqtt/mqtt-node.ts';
+import { type MqttNode, numbers, testsOnOneNode, withMqttNode } from '../mqtt/mqtt-node.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { grantPath, type Person, signUp } from './people.ts';
 
@@ -221,5 +221,16 @@ onNode('the filter of a group that the broker has created cannot be changed', as
   const change = node.call('PATCH', `/subscriptions/${name}`, { filter: 'open/b' });
   assert.match(await change.catch(String), 'the one that its MQTT clients subscribe to');
 });
+
+test('below feature level 12, a subscription keeps its single filter', () =>
+  withMqttNode({ maxFeatureLevel: 11 }, async (node) => {
+    const call = (method: string, filters: string[]) =>
+      node.call(method, '/subscriptions/audit', { filters }).then(() => 'accepted', String);
+    await node.call('POST', '/topics', { name: 'shop' });
+    assert.match(await call('PUT', ['shop/a', 'shop/b']), 'upgrade_needed');
+    assert.is(await call('PUT', ['shop/a']), 'accepted');
+    assert.is(await call('PATCH', ['shop/a']), 'accepted');
+    assert.match(await call('PATCH', ['shop/b']), 'upgrade_needed');
+  }));
 
 test.run();

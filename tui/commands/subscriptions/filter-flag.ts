@@ -35,9 +35,14 @@ export const filterSetting = {
   typed: (view: Subscription) => ({ filter: filtersOf(view).join('\n') }),
 
   changeText(before: Subscription, after: Subscription): string {
-    const filters = filtersOf(after);
-    const removed = filtersOf(before).filter((filter) => !filters.includes(filter));
-    const loss = removed.length > 0 ? ` Removed: ${filtersText(removed)}. The backlog stays.` : '';
-    return `${after.name} now gets ${filtersText(filters)}.${loss}`;
+    const from = new Set(filtersOf(before));
+    const to = new Set(filtersOf(after));
+    const added = filtersText([...to.difference(from)]);
+    const removed = filtersText([...from.difference(to)]);
+    const sentences = [
+      added && `Added: ${added}.`,
+      removed && `Removed: ${removed}. The backlog stays.`,
+    ];
+    return sentences.filter(Boolean).join(' ') || 'The filters are unchanged.';
   },
 };

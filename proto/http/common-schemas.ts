@@ -227,7 +227,7 @@ export const MessageFields = {
 /** The field of a message that may have ended before it is read. */
 export const payloadDeleted = optionalBoolean({
   description:
-    'true: the message was deleted, purged or replaced in its queue, or the queue was deleted. Its payload is then empty, and it has no headers',
+    'true: the message was deleted, purged or replaced in its queue, or the queue was deleted, or only its result is still kept. Its payload is then empty, and it has no headers',
 });
 
 /** The query fields that lists of queues, subscriptions and topics share. */

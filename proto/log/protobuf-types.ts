@@ -30,6 +30,7 @@ export type IRevivedJob = chasqui.v1.IRevivedJob;
 export type IJobOrigin = chasqui.v1.IJobOrigin;
 export type ITrimmed = chasqui.v1.ITrimmed;
 export type IEarlyTrim = chasqui.v1.IEarlyTrim;
+export type IResult = chasqui.v1.IResult;
 export type IKeptJob = chasqui.v1.IKeptJob;
 export type IResultsDropped = chasqui.v1.IResultsDropped;
 export type IResultsDrop = chasqui.v1.IResultsDrop;

@@ -19,7 +19,9 @@ export type CatalogInput =
       readonly id: number;
       readonly entries: readonly IEntry[];
     }
-  | InputOf<'committed' | 'notStored' | 'replicas' | 'trim' | 'clockSet' | 'tick'>;
+  | InputOf<
+      'committed' | 'notStored' | 'replicas' | 'trim' | 'expireResults' | 'clockSet' | 'tick'
+    >;
 
 /**
  * The state machine of the catalog's leader. It appends entries in order and replies with each

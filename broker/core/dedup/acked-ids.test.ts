@@ -1,7 +1,9 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { Outcome } from '../../../proto/log/protobuf-types.ts';
+import { CatalogState } from '../catalog/catalog-state.ts';
 import { addStateSize, emptyStateSize } from '../groups/state-size-metrics.ts';
+import { PartitionLog } from '../log/partition-log.ts';
 import { TableBlock } from '../packed/sorted-table.ts';
 import type { ReplyValue } from '../partition/input-and-effect-types.ts';
 import { settledEntry } from '../partition/settle-entries.ts';
@@ -10,7 +12,13 @@ import { applyOne } from '../partition/test/test-leader.ts';
 import { KeptIds } from './acked-ids.ts';
 import { hashOf } from './id-hash-table.ts';
 
-const keeping = { dedupUntil: 'end', keepAckedIds: true } as const;
+/** The catalog of a cluster that is not upgraded yet. kept-results.test.ts covers later acks. */
+const catalog = () => {
+  const state = new CatalogState();
+  state.apply(0, { featureLevelRaised: { level: 11 } });
+  return new PartitionLog(state);
+};
+const keeping = { dedupUntil: 'end', keepAckedIds: true, catalog } as const;
 const plain = { dedupId: 'a' } as const;
 const replacing = { dedupId: 'a', replace: 'own' } as const;
 const ack = { kind: 'ack' } as const;
@@ -86,7 +94,7 @@ test('a cancel and a purge leave a kept id, and turning the option off frees it 
   assert.is(outcomeOf(leader.send(plain)), offset);
 
   leader.define({ dedupUntil: 'end' });
-  leader.define(keeping);
+  leader.define({ dedupUntil: 'end', keepAckedIds: true });
   assert.is(outcomeOf(leader.send(plain)), 'stored');
 });
 

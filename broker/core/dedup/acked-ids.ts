@@ -1,8 +1,5 @@
-// How a queue with `keepAckedIds` remembers the dedup ids of its acked jobs.
-//
-// A parent job that runs again sends its children again, and wants the results of the finished
-// ones. A dedup window cannot serve it: the history may be trimmed early, and the parent would then
-// get a duplicate without a result at every attempt.
+// How a queue with `keepAckedIds` remembers the dedup ids of acks from below feature level 12.
+// These ids last as long as the history. A later ack keeps its ids in kept-results.ts.
 //
 // An ack moves the job's dedup id from `UniqueJobIds` to `KeptIds`, together with the log offset of
 // the ack. Each replica has the same table, but its own start of history: a snapshot has none.

@@ -361,6 +361,11 @@ interface Notices {
   /** `early` is set if the trim removes entries before their age limit. */
   trim: { below: number; early?: IEarlyTrim | undefined };
   /**
+   * Drops the kept results that are due. `lowDiskBytes` is set while a replica is low on space: the
+   * partition may keep that many bytes of results even then.
+   */
+  expireResults: { historyMs: number; lowDiskBytes?: number | undefined };
+  /**
    * Starts or stops reporting newly committed messages of one queue or subscription, or of all
    * topics.
    */

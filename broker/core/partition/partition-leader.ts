@@ -21,6 +21,7 @@ import { DispatchRunner, handleReadResult, runWokenDispatchers } from './dispatc
 import { DueMessages } from './due-messages.ts';
 import { DeadLetterExpiry } from './expiry/dead-letter-expiry.ts';
 import { MessageExpiry } from './expiry/message-expiry.ts';
+import { ResultExpiry } from './expiry/result-expiry.ts';
 import { TopicRetention } from './expiry/topic-retention.ts';
 import { FeedNotifier } from './feed-notifier.ts';
 import type { LockQueueName } from './group-locks.ts';
@@ -77,6 +78,7 @@ function createParts(
     holding,
     dueMessages,
     deadExpiry,
+    resultExpiry: new ResultExpiry(leader),
     publishing,
     runs: new ScheduleRunner(leader, overflow, publishing),
     keyRates: new KeyRateUpkeep(leader),
@@ -362,6 +364,7 @@ export class PartitionLeader {
     trim: ({ below, early = null }) => {
       this.#leader.append({ trimmed: { below, early } });
     },
+    expireResults: (input) => this.#parts.resultExpiry.expire(input),
     watch: (input) => this.#parts.feeds.watch(input),
     tick: () => {
       for (const part of this.#allParts) {

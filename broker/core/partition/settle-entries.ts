@@ -1,4 +1,4 @@
-import { type IEntry, Outcome } from '../../../proto/log/protobuf-types.ts';
+import { type IEntry, type IKeptJob, Outcome } from '../../../proto/log/protobuf-types.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import type { EndingMessage, Lease } from '../dispatch/leases/lease.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
@@ -64,6 +64,7 @@ export function settledEntry(
 interface AckBatch {
   readonly leases: Lease[];
   readonly results: (MessageResult & { readonly offset: number })[];
+  readonly kept: IKeptJob[];
   resultBytes: number;
 }
 
@@ -74,11 +75,12 @@ const entryResultBytesMax = 1024 * 1024;
 export class AckCollector {
   readonly #batches: AckBatch[] = [];
 
-  add(lease: Lease, result: MessageResult | undefined): void {
+  /** Adds an ack. With `job`, its result and its id outlast the history. */
+  add(lease: Lease, result: MessageResult | undefined, job: IKeptJob | undefined): void {
     const bytes = result?.payload.length ?? 0;
     let batch = this.#batches.at(-1);
     if (batch === undefined || batch.resultBytes + bytes > entryResultBytesMax) {
-      batch = { leases: [], results: [], resultBytes: 0 };
+      batch = { leases: [], results: [], kept: [], resultBytes: 0 };
       this.#batches.push(batch);
     }
 
@@ -87,16 +89,22 @@ export class AckCollector {
     if (result !== undefined) {
       batch.results.push({ ...result, offset: lease.offset });
     }
+    if (job !== undefined) {
+      batch.kept.push(job);
+    }
   }
 
   entries(
     group: number,
     by: string,
   ): { readonly entry: IEntry; readonly leases: readonly Lease[] }[] {
-    return this.#batches.map(({ leases, results }) => {
+    return this.#batches.map(({ leases, results, kept }) => {
       const entry = settledEntry(group, Outcome.ACKED, leases, by);
       if (results.length > 0) {
         entry.settled!.results = results;
+      }
+      if (kept.length > 0) {
+        entry.settled!.kept = kept;
       }
       return { entry, leases };
     });

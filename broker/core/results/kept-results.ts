@@ -12,7 +12,7 @@
 // One row has both the id and the way to the result, so they end together. Only an entry of the
 // leader removes rows (result-expiry.ts): the oldest of a queue, and all rows of an ack at once.
 // An ack belongs to one queue, so each removal frees the bytes that the queue was charged.
-// The rows of a deleted queue go the same way, in slices, and no reader finds them meanwhile.
+// A deleted queue has no options, so its results end at the history's age.
 import type { IKeptJob, ISettled } from '../../../proto/log/protobuf-types.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { hashOf, idIn } from '../dedup/id-hash-table.ts';
@@ -83,9 +83,15 @@ export class KeptResults extends CheckpointBlocks {
   }
 
   /** The first job of any queue whose message is at or after an offset. */
-  firstFrom(offset: number): (KeptResult & { readonly queue: number }) | undefined {
+  firstFrom(offset: number): KeptResult | undefined {
     const [, queue, serial] = this.#byOffset.first([offset]) ?? [];
-    return queue === undefined ? undefined : { ...this.#queues.get(queue)!.get(serial!)!, queue };
+    return queue === undefined ? undefined : this.#queues.get(queue)!.get(serial!);
+  }
+
+  /** The job whose message has this offset. */
+  get(offset: number): KeptResult | undefined {
+    const first = this.firstFrom(offset);
+    return first?.offset === offset ? first : undefined;
   }
 
   /** The acked job that keeps a dedup id, so that a send with this id is a duplicate. */

@@ -54,6 +54,10 @@ class Jobs {
     return (await as('GET', `/v1/messages/${id}/end`)).body;
   }
 
+  async find(dedupId: string) {
+    return (await this.ann('GET', `${jobs}/job?dedupId=${dedupId}`)).body.job;
+  }
+
   /** Starts a long-poll, and resolves when the leader has it. */
   async waitFor(ids: readonly string[], fields: object = {}, as = this.ann) {
     const before = this.#waits;
@@ -70,6 +74,15 @@ class Jobs {
       await this.ann('PATCH', jobs, { json: { description: `${log.highWatermark}`.padEnd(200) } });
       this.edge.clock.tick(50);
       return log.floor > end;
+    });
+  }
+
+  /** Lets time pass until the partition of a message keeps no results. */
+  async outliveResults(id: string): Promise<void> {
+    const { log } = this.edge.runtime.runner(Number.parseInt(id, 10))!;
+    await waitUntil('the results have expired', () => {
+      this.edge.clock.tick(5_000);
+      return log.state.results.count === 0;
     });
   }
 }
@@ -178,58 +191,92 @@ test('the result of a deleted private queue stays hidden from other users', () =
     assert.is((await queue.end(id, await queue.edge.as('eve'))).code, 'message_not_found');
   }));
 
-test('a result outlives its pruned message, and is gone when its ack leaves the history', () =>
-  withJobs(async (queue) => {
-    const id = await queue.send();
-    await queue.outliveHistory(id);
-    await queue.ack({ result: 'late' });
-    const [partition, offset] = id.split('-').map(Number) as [number, number];
-    await waitUntil('the message is pruned', async () => {
-      queue.edge.clock.tick(50);
-      return (
-        (await queue.edge.storage.readOffsets(partition, [offset], { rows: 1, bytes: 1 }))
-          .length === 0
-      );
-    });
-    assert.is((await queue.end(id)).result, 'late');
-    assert.is((await queue.end(id, await queue.edge.as('eve'))).code, 'result_gone');
-    await queue.outliveHistory(id);
-    assert.is((await queue.end(id)).code, 'result_gone');
-  }, shortHistory));
+test('a result outlasts the history, and is gone after the time of its queue', () =>
+  withJobs(
+    async (queue) => {
+      const id = await queue.send();
+      await queue.ack({ result: 'late' });
+      await queue.outliveHistory(id);
+      assert.is((await queue.end(id)).result, 'late');
+      assert.is((await queue.end(id, await queue.edge.as('eve'))).code, 'message_not_found');
 
-const keepingIds = { dedupUntil: 'end', keepAckedIds: true };
+      await queue.outliveResults(id);
+      assert.is((await queue.end(id)).code, 'result_gone');
+    },
+    shortHistory,
+    { keepResultsMs: 120_000 },
+  ));
 
-test('the kept id of a job from before the history lasts as long as its result', () =>
+test('a result whose time is over is hidden, although the history still has its ack', () =>
   withJobs(
     async (queue) => {
       const id = await queue.send({ dedupId: 'a' });
-      await queue.outliveHistory(id);
-      await queue.ack({ result: 'late' });
-      assert.is(await queue.send({ dedupId: 'a' }), id);
-      assert.is((await queue.end(id)).result, 'late');
+      await queue.ack({ result: 'secret' });
+      await queue.outliveResults(id);
 
-      await queue.outliveHistory(id);
-      await queue.send({ dedupId: 'a' });
-      assert.is((await queue.ann('GET', jobs)).body.counts.ready, 1);
+      assert.is((await queue.end(id)).code, 'result_gone');
+      assert.is(await queue.find('a'), undefined);
+      const [finished] = (await queue.ann('GET', `${jobs}/finished`)).body.messages;
+      assert.equal([finished.state, finished.result], ['acked', undefined]);
     },
-    shortHistory,
-    keepingIds,
+    {},
+    { keepResultsMs: 1_000 },
   ));
 
-test('a job from before the history runs again for a sender who may not read the queue', () =>
-  withJobs(
-    async (queue) => {
-      const bob = await queue.edge.as('bob');
-      await queue.ann('PUT', '/v1/grants/bob/jobs', { json: { rights: ['publish'] } });
-      await queue.outliveHistory(await queue.send({ dedupId: 'a' }, bob));
-      await queue.ack({ result: 'late' });
+for (const dedupUntil of ['window', 'end']) {
+  test(`find and status know a pruned job with a result, if ids last until the ${dedupUntil}`, () =>
+    withJobs(
+      async (queue) => {
+        const id = await queue.send({ dedupId: 'a', payload: 'large' });
+        await queue.ack({ result: 'first' });
+        const statusOf = async (as = queue.ann) => (await as('GET', `/v1/messages/${id}`)).body;
+        const { uuid, publishedAt } = await statusOf();
+        await queue.outliveHistory(id);
 
-      await queue.send({ dedupId: 'a' }, bob);
-      assert.is((await queue.ann('GET', jobs)).body.counts.ready, 1);
-    },
-    shortHistory,
-    keepingIds,
-  ));
+        assert.is((await queue.find('a')).result, 'first');
+        const status = await statusOf();
+        assert.equal(
+          [status.uuid, status.publishedAt, status.publishedBy, status.groups[0].state],
+          [uuid, publishedAt, 'ann', 'acked'],
+        );
+        assert.is(status.payloadDeleted, true);
+        assert.is((await statusOf(await queue.edge.as('eve'))).code, 'message_not_found');
+
+        // The older result must not pass for that of a newer job with the id.
+        const newer = await queue.send({ dedupId: 'a' });
+        await queue.settle({ ack: [await queue.lease()] });
+        await queue.outliveHistory(newer);
+        assert.is(await queue.find('a'), undefined);
+        assert.is((await queue.end(id)).result, 'first');
+      },
+      shortHistory,
+      { dedupUntil, ...(dedupUntil === 'window' && { dedupWindowMs: 1 }) },
+    ));
+}
+
+const keepingIds = { dedupUntil: 'end', keepAckedIds: true };
+
+for (const result of ['late', undefined]) {
+  test(`a pruned job with the result ${result} keeps its id for a sender who may not read the queue`, () =>
+    withJobs(
+      async (queue) => {
+        const bob = await queue.edge.as('bob');
+        await queue.ann('PUT', '/v1/grants/bob/jobs', { json: { rights: ['publish'] } });
+        const id = await queue.send({ dedupId: 'a' }, bob);
+        await (result ? queue.ack({ result }) : queue.settle({ ack: [await queue.lease()] }));
+        await queue.outliveHistory(id);
+
+        assert.is(await queue.send({ dedupId: 'a' }, bob), id);
+        const end = await queue.end(id, bob);
+        assert.equal([end.state, end.result], ['acked', result]);
+
+        await queue.outliveResults(id);
+        assert.is.not(await queue.send({ dedupId: 'a' }, bob), id);
+      },
+      shortHistory,
+      { ...keepingIds, keepResultsMs: 120_000 },
+    ));
+}
 
 test('the list of finished messages says how far back the history goes', () =>
   withJobs(async (queue) => {
@@ -326,10 +373,15 @@ test('a result is shown to readers of the queue and to its sender, and a token i
         'message_not_found',
       );
       await queue.ack({ result: 'secret' });
-      const ends = await Promise.all(Object.values(callers).map((call) => queue.end(id, call)));
+      const read = () => Promise.all(Object.values(callers).map((call) => queue.end(id, call)));
+      const ends = await read();
       for (const { result, code } of ends) {
         assert.ok(result === 'secret' || code === 'message_not_found');
       }
+
+      await queue.outliveHistory(id);
+      const shown = (all: typeof ends) => all.map(({ result, code }) => result ?? code);
+      assert.equal(shown(await read()), shown(ends), 'after the message was pruned');
       return Object.keys(callers).filter((_, at) => ends[at].result === 'secret');
     };
     assert.equal(await readersOf(ann), ['ann', 'reader']);
@@ -344,7 +396,7 @@ test('a result is shown to readers of the queue and to its sender, and a token i
       'message_not_found',
       'the permission ended during the wait',
     );
-  }));
+  }, shortHistory));
 
 test('an invalid result is refused with its field, and the message stays leased', () =>
   withJobs(async (queue) => {

@@ -112,6 +112,33 @@ test("a new user of a freed name gets neither the old user's kept id nor a job t
     assert.is((await receive('payroll')).dedupId, 'moved');
   }));
 
+test("a new user of a freed name gets neither the old user's pruned result nor its id", () =>
+  withBrokerEdge(
+    async (edge) => {
+      const { boss, newLeo } = await payrollOf(edge);
+      const payroll = '/v1/queues/payroll';
+      await boss('PATCH', payroll, { json: { keepAckedIds: true } });
+      const { id } = await send(await newLeo(), { dedupId: 'kept' });
+      const { lease } = (await boss('POST', `${payroll}/receive`, { json: {} })).body.messages[0];
+      await boss('POST', `${payroll}/settle`, { json: { ackWithResult: [{ lease, result: 1 }] } });
+
+      await freeLeo(edge, boss);
+      const { log } = edge.runtime.runner(Number.parseInt(id, 10))!;
+      const end = log.highWatermark;
+      await waitUntil('the job is pruned', async () => {
+        await boss('PATCH', payroll, { json: { description: `${log.highWatermark}`.padEnd(200) } });
+        edge.clock.tick(50);
+        return log.floor > end;
+      });
+
+      const leo = await newLeo();
+      assert.is((await boss('GET', `/v1/messages/${id}/end`)).body.result, 1);
+      assert.is((await leo('GET', `/v1/messages/${id}/end`)).body.code, 'message_not_found');
+      assert.is((await send(leo, { dedupId: 'kept', replace: true })).error?.code, 'forbidden');
+    },
+    { maintenance: { checkpointEntries: 1, checkpointMs: 0, history: { bytes: 2_000, ms: 1e9 } } },
+  ));
+
 test('a message may seem 2 s older than its sender, and have any age in a queue that is younger than the sender', () => {
   const catalog = new CatalogState();
   catalog.apply(5, { userDefined: { name: 'leo', createdAt: 10_000 } });

@@ -426,7 +426,8 @@ export async function readMessageStatus(
 ): Promise<MessageStatus> {
   const id = fromMessageUuid(name);
   const { port, offset } = catalog.ports.ofMessage(id);
-  const { bytes, groups } = await port.query({ type: 'status', offset, history }, signal);
+  const query = { type: 'status', offset, history, orPruned: true } as const;
+  const { bytes, groups, isPruned } = await port.query(query, signal);
   const entry = Entry.decode(bytes);
   const { stream, address, mark } = entry.message!;
   const source = await catalog.retryIfOutdated((isCaughtUp) => {
@@ -463,7 +464,7 @@ export async function readMessageStatus(
   return {
     ...message,
     headers: message.headers.filter(({ name }) => isReader || name !== deadErrorHeader),
-    ...(isDeleted && deletedContent),
+    ...((isDeleted || isPruned) && deletedContent),
     ...(mark && { uuid }),
     ...unique,
     ...(address && { hiddenSubscriptions: groups.length - shown.length }),

@@ -22,15 +22,17 @@ const notFound = {
 } as const;
 
 /**
- * The error for a result that has left the history. It says so if the history was trimmed early.
+ * The error for an end that is no longer known. Nothing says whether a pruned job had a result, so
+ * after an early trim the error explains both cases.
  */
 function resultGone({ shortHistoryMs }: EndReport) {
   if (shortHistoryMs === undefined) {
     return { code: 'result_gone' } as const;
   }
   const detail =
-    `The history of the message's partition was trimmed early, and goes back only ${Math.floor(shortHistoryMs / 1_000)} s. ` +
-    'If the disk has room, an admin can keep more: chasqui cluster settings --history-bytes SIZE.';
+    "A result lasts as long as its queue's option keepResultsMs says. The outcome of a job without one lasts as long as the history, " +
+    `which was trimmed early, and goes back only ${Math.floor(shortHistoryMs / 1_000)} s. ` +
+    'If the disk has room, an admin can keep more outcomes: chasqui cluster settings --history-bytes SIZE.';
   return { code: 'result_gone', detail } as const;
 }
 

@@ -1,10 +1,9 @@
 import { limits } from '../../../proto/limits.ts';
-import { digestOfNumbered, digestOfTime } from '../../../proto/log/message-digest.ts';
-import { Entry, type IEntry } from '../../../proto/log/protobuf-types.ts';
+import { Entry, type IEntry, type IKeptJob } from '../../../proto/log/protobuf-types.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { jobOwnerOf } from '../../core/dedup/unique-job-ids.ts';
 import { historyStartOf } from '../../core/log/history-start.ts';
-import type { EndReport, QueryOf } from '../queries/partition-query-types.ts';
+import { keptJobOf } from '../../core/results/kept-job.ts';
+import type { EndReport, MessageOrigin, QueryOf } from '../queries/partition-query-types.ts';
 import { type QuerySource, readDeadLetterCauses, readEntries } from '../queries/query-source.ts';
 import { endOfOutcome, MessageEndSearch } from './message-end-search.ts';
 import { type AwaitedMessage, isLive, MessageEndWaiters } from './message-end-waiters.ts';
@@ -129,18 +128,18 @@ function askedOf(offset: number, { message, timestamp }: IEntry): Asked {
   if (!message || message.address) {
     return { offset, isPruned: false };
   }
-  const { stream, tokenHash, producer, sequence, oneShot } = message;
-  const sentAt = timestamp ?? 0;
-  const digest =
-    producer && !oneShot ? digestOfNumbered(producer, sequence ?? 0) : digestOfTime(sentAt);
-  const origin = {
-    queue: stream ?? 0,
-    sender: jobOwnerOf(message),
-    tokenHash: tokenHash ?? 0,
-    sentAt,
-    digest,
-  };
+  const origin = originOf(message.stream ?? 0, keptJobOf(offset, message, timestamp ?? 0));
   return { offset, origin, endsFrom: offset + 1 };
+}
+
+function originOf(queue: number, { sender, tokenHash, sentAt, digest }: IKeptJob): MessageOrigin {
+  return {
+    queue,
+    sender: sender ?? '',
+    tokenHash: tokenHash ?? 0,
+    sentAt: sentAt ?? 0,
+    digest: digest ?? '',
+  };
 }
 
 async function report(
@@ -190,10 +189,11 @@ async function reportFromLog(
   return wanted.map(({ offset, origin, queue, from }) => {
     const hit = found.get(offset);
     if (hit) {
+      const unknown = { queue: hit.queue, sender: '', tokenHash: 0 };
       return {
         offset,
-        origin: origin ?? { queue: hit.queue, sender: '', tokenHash: 0 },
-        end: hit.end,
+        origin: origin ?? (hit.job ? originOf(hit.queue, hit.job) : unknown),
+        end: hit.isResultGone ? 'result_gone' : hit.end,
       };
     }
     const end = isPartial ? 'pending' : endWithoutEntry(source.log, queue, from);

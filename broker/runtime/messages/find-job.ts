@@ -8,8 +8,8 @@ import { polledJobCacheOf } from './polled-job-cache.ts';
 
 /**
  * Finds the job of a queue that holds a dedup id. Without one, it finds the newest message with
- * that id in the history, or among the older dead letters. A page may poll an id, so the leader
- * remembers how much of the log it has searched.
+ * that id in the history, among the older dead letters, or among the kept results. A page may poll
+ * an id, so the leader remembers how much of the log it has searched.
  */
 export async function findJob(
   source: QuerySource,
@@ -32,7 +32,7 @@ export async function findJob(
     return { offset: holder };
   }
 
-  const found = await searchLog(source, query, searchedBelow);
+  const found = await searchLogAndResults(source, query, searchedBelow);
   if (found.below !== undefined) {
     return { ...found, at };
   }
@@ -47,6 +47,21 @@ export async function findJob(
     : (found.offset ?? last?.offset);
   polled?.keepSearch(group, dedupId, { offset, at, searchedBelow: at });
   return offset === undefined ? {} : { offset };
+}
+
+/** Prefers a kept result with the id, unless the log has a newer message. */
+async function searchLogAndResults(
+  source: QuerySource,
+  query: QueryOf<'job'>,
+  from: number,
+): Promise<QueryResults['job']> {
+  const kept = source.log.state.results.queues.get(query.group)?.withId(query.dedupId)?.offset;
+  if (kept === undefined) {
+    return searchLog(source, query, from);
+  }
+
+  const found = await searchLog(source, query, Math.max(from, kept));
+  return found.below === undefined ? { offset: Math.max(kept, found.offset ?? 0) } : found;
 }
 
 /** Searches the history from the offset `from` on, and then the older dead letters. */

@@ -1,10 +1,17 @@
 import { streamOfEntry } from '../../../proto/log/encode-entries.ts';
-import { Entry, type ISettled, Outcome } from '../../../proto/log/protobuf-types.ts';
+import {
+  Entry,
+  type IKeptJob,
+  type IResult,
+  type ISettled,
+  Outcome,
+} from '../../../proto/log/protobuf-types.ts';
 import { historyStartOf } from '../../core/log/history-start.ts';
 import type { MessageEnd, MovedTo } from '../queries/partition-query-types.ts';
 import type { QuerySource } from '../queries/query-source.ts';
 import { readNonMessages } from '../queries/time-sliced-reader.ts';
 import { droppedReasons, listsMessage, movedToOf } from './message-event.ts';
+import { readKeptAcks } from './read-kept-results.ts';
 
 /** An acked, expired or dropped message, whose final log entry is needed. */
 interface WantedEnd {
@@ -21,6 +28,10 @@ interface FoundEnd {
   /** The date of the entry, in ms. */
   readonly at: number;
   readonly movedTo?: MovedTo | undefined;
+  /** The facts of the message, if its ack has listed them. */
+  readonly job?: IKeptJob;
+  /** The ack had a result, which its queue has dropped. Only the history still has the entry. */
+  readonly isResultGone?: boolean;
 }
 
 type EndingEntry = { readonly settled: ISettled; readonly at: number };
@@ -35,8 +46,9 @@ const resultBytesMax = 4 * 1024 * 1024;
 type Span = { lowest: number; highest: number };
 
 /**
- * Finds the entries that ended messages. There is no stored index, because it would slow down every
- * ack. A search remembers the span of each block of the log, so later searches skip most blocks.
+ * Finds the entries that ended messages. Only kept results have an index, because one for all would
+ * slow down every ack. A search remembers the span of each block of the log, so later searches skip
+ * most blocks.
  */
 export class MessageEndSearch {
   readonly #spans = new Map<number, Span>();
@@ -58,15 +70,20 @@ export class MessageEndSearch {
     return { found, isPartial: false };
   }
 
-  /** Reads the log block by block, until all wanted ends are in `found`. */
+  /** Reads the kept results, and then the log block by block, until all ends are in `found`. */
   async *#ends(
     source: QuerySource,
     wanted: readonly WantedEnd[],
     found: ReadonlyMap<number, FoundEnd>,
-  ) {
+  ): AsyncGenerator<[number, FoundEnd]> {
     const until = source.log.highWatermark;
-    let left = wanted;
-    let from = Math.max(historyStartOf(source.log), Math.min(...wanted.map((one) => one.from)));
+    const offsets = wanted.map(({ offset }) => offset);
+    for await (const { queue, job, result, at } of readKeptAcks(source, offsets)) {
+      yield [job.offset ?? 0, { queue, job, at, end: ackedWith(result) }];
+    }
+
+    let left = wanted.filter(({ offset }) => !found.has(offset));
+    let from = Math.max(historyStartOf(source.log), Math.min(...left.map((one) => one.from)));
     while (from < until && left.length > 0) {
       const block = Math.floor(from / blockEntries);
       const to = Math.min(until, (block + 1) * blockEntries);
@@ -151,14 +168,26 @@ function endsIn(
       (one.queue === queue && listsMessage(entry, { offset: one.offset, isInOrder: true })),
   );
   return ended.map(({ offset }) => {
-    const stored = results.get(offset);
-    const result = stored && {
-      contentType: stored.contentType ?? '',
-      payload: stored.payload ?? new Uint8Array(),
-    };
-    const end: MessageEnd = result ? { state: 'acked', result } : endOfOutcome(entry.outcome ?? 0);
+    const result = results.get(offset);
+    const job = result && entry.kept?.find((one) => one.offset === offset);
+    if (job) {
+      return [offset, { queue, job, at, end: { state: 'acked' }, isResultGone: true }];
+    }
+
+    const end = result ? ackedWith(result) : endOfOutcome(entry.outcome ?? 0);
     return [offset, { queue, at, end, ...movedToOf(entry, offset) }];
   });
+}
+
+function ackedWith(result: IResult | undefined): MessageEnd {
+  if (result === undefined) {
+    return { state: 'acked' };
+  }
+  const { contentType, payload } = result;
+  return {
+    state: 'acked',
+    result: { contentType: contentType ?? '', payload: payload ?? new Uint8Array() },
+  };
 }
 
 export function endOfOutcome(outcome: number): MessageEnd {

@@ -1,7 +1,7 @@
 import { Entry } from '../../../proto/log/protobuf-types.ts';
 import type { ReadRow } from '../../core/dispatch/decode-picked-messages.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
-import { historyStartOf } from '../../core/log/history-start.ts';
+import { keeperOfId } from '../../core/results/keeper-of-id.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import type { KeyOrder } from '../queries/partition-query-types.ts';
 import type { QuerySource } from '../queries/query-source.ts';
@@ -15,8 +15,7 @@ export function idHolderOf(
   group: DeliveryGroup,
   { offset, bytes }: ReadRow,
 ): KeyOrder | undefined {
-  const { keptIds } = log.state;
-  const hasIds = group.uniqueJobIds?.count || keptIds.has(group.id);
+  const hasIds = group.uniqueJobIds?.count || group.definition.keepAckedIds;
   const dedupId = hasIds && group.isRetained(offset) && Entry.decode(bytes).message?.dedupId;
   if (!dedupId) {
     return undefined;
@@ -27,6 +26,6 @@ export function idHolderOf(
     return { idHeldBy: formatMessageId(partition, holder.offset) };
   }
 
-  const acked = keptIds.find(group.id, dedupId, historyStartOf(log));
+  const acked = keeperOfId(log, group, dedupId);
   return acked && { idKeptBy: formatMessageId(partition, acked.offset) };
 }

@@ -31,7 +31,8 @@ export async function endOfOlderJobs(
 async function firstDatedJob(source: QuerySource, group: number, from: number, below: number) {
   let offset = firstJobFrom(source, group, from);
   while (offset < below) {
-    const publishedAt = await publishTimeOf(source, offset);
+    const kept = source.log.state.results.get(offset);
+    const publishedAt = kept?.sentAt ?? (await publishTimeOf(source, offset));
     if (publishedAt) {
       return { offset, publishedAt };
     }
@@ -42,14 +43,18 @@ async function firstDatedJob(source: QuerySource, group: number, from: number, b
 
 function firstJobFrom(source: QuerySource, group: number, offset: number): number {
   const none = Number.POSITIVE_INFINITY;
-  const { uniqueJobIds, dead } = groupIn(source, group);
+  const { uniqueJobIds, dead, definition } = groupIn(source, group);
   const holder = uniqueJobIds?.firstFrom(offset) ?? none;
 
   const index = dead.indexFrom(offset);
   const letter = index < dead.count ? dead.offsetAt(index) : none;
 
-  // Kept ids are not sorted by their jobs' offsets, so each entry of the history stands in for one.
-  const hasKeptIds = source.log.state.keptIds.has(group);
-  const acked = hasKeptIds ? Math.max(offset, historyStartOf(source.log)) : none;
-  return Math.min(holder, letter, acked);
+  // The kept results of all queues share one index, so each of them stands in for a kept id.
+  const { results, keptIds } = source.log.state;
+  const keepsIds = definition.keepAckedIds && results.queues.has(group);
+  const kept = (keepsIds ? results.firstFrom(offset)?.offset : undefined) ?? none;
+
+  // The ids from below feature level 12 have no such index, so each entry of the history stands in.
+  const older = keptIds.has(group) ? Math.max(offset, historyStartOf(source.log)) : none;
+  return Math.min(holder, letter, kept, older);
 }

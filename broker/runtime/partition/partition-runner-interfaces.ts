@@ -25,7 +25,7 @@ export type CommonInput =
   | { readonly type: 'committed'; readonly end: number }
   | { readonly type: 'notStored'; readonly from: number; readonly code: ErrorCode }
   | { readonly type: 'replicas'; readonly areEnough: boolean }
-  | InputOf<'trim'>
+  | InputOf<'trim' | 'expireResults'>
   | ClockSet
   | { readonly type: 'tick' };
 

@@ -234,7 +234,13 @@ export type PartitionQuery =
    * Gets the delivery state of a message, and with `history` its past retries, acks and other
    * events.
    */
-  | { readonly type: 'status'; readonly offset: number; readonly history: boolean }
+  | {
+      readonly type: 'status';
+      readonly offset: number;
+      readonly history: boolean;
+      /** Describes a pruned job too, if its queue keeps its result or its id. */
+      readonly orPruned?: boolean;
+    }
   /**
    * Tells how messages of queues have ended. If none has, it waits up to `waitMs` for one, or until
    * another query of the same `waiter` waits.
@@ -558,15 +564,15 @@ export type FinishedRow = ReadRow & MessageEnd & { readonly endedAt?: number | u
 
 /**
  * A message's queue and sender, which decide who may learn its end. The sender is empty if the
- * message was pruned.
+ * message was pruned, and its ack has not listed it.
  */
 export interface MessageOrigin {
   readonly queue: number;
   readonly sender: string;
   readonly tokenHash: number;
-  /** The publish time. Absent if the message was pruned. */
+  /** The publish time. Absent if the sender is unknown. */
   readonly sentAt?: number;
-  /** Distinguishes the message from another with its id. Absent if the message was pruned. */
+  /** Distinguishes the message from another with its id. Absent if the sender is unknown. */
   readonly digest?: string;
 }
 
@@ -665,7 +671,12 @@ export interface QueryResults extends AddressQueryResults {
   readonly topicLoss: DeletionCounts;
   readonly failureSample: FailureSample;
   readonly waitSample: WaitSample;
-  readonly status: { readonly bytes: Uint8Array; readonly groups: readonly StatusInGroup[] };
+  readonly status: {
+    readonly bytes: Uint8Array;
+    readonly groups: readonly StatusInGroup[];
+    /** The entry was rebuilt from the job's ack, and has no content. */
+    readonly isPruned?: true;
+  };
   readonly ends: readonly EndReport[];
   /**
    * The data needed to delete a message: its size, and the start of the offset range to mark as

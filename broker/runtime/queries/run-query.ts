@@ -20,8 +20,9 @@ import { findJobsByPrefix } from '../messages/find-jobs-by-prefix.ts';
 import { matchesAmong, matchesPage } from '../messages/find-matching-offsets.ts';
 import { finishedMessages, historyStart } from '../messages/finished-messages.ts';
 import { readLatest } from '../messages/latest-messages.ts';
-import { locateMessage, messageStatus } from '../messages/message-status.ts';
+import { locateMessage } from '../messages/message-status.ts';
 import { countGroupDeletions, countTopicDeletions } from '../messages/preview-option-deletions.ts';
+import { messageOrJobStatus } from '../messages/pruned-job-status.ts';
 import { readUnfinished } from '../messages/read-unfinished-by-offset.ts';
 import { endOfOlderJobs } from '../messages/unique-job-cutoff-offset.ts';
 import { inboxCounts, readInboxes } from '../mqtt/read-inboxes.ts';
@@ -67,7 +68,7 @@ const handlers: { readonly [T in PartitionQuery['type']]: QueryHandler<QueryOf<T
   suspects: suspectGroups,
   topicIdCuts,
   incidents: storedIncidents,
-  status: messageStatus,
+  status: messageOrJobStatus,
   ends: awaitMessageEnds,
   locate: locateMessage,
   unfinished: readUnfinished,

@@ -43,7 +43,10 @@ export const maintenanceDefaults: MaintenanceSettings = {
 
 /** The longest interval between two checks for due checkpoints and trims. */
 const passMsMax = 500;
-/** When disk space is low, the history keeps at most its default size divided by this. */
+/**
+ * When disk space is low, the history keeps at most its default size divided by this. Kept results
+ * are cut down to the same size.
+ */
 const shortHistory = 32;
 /**
  * A checkpoint is also due after this many bytes, because a few large messages do not reach the
@@ -93,7 +96,7 @@ export interface MaintainedPartition {
   readonly log: PartitionLog<StateMachine>;
   /** Whether this node leads the partition and serves it. */
   readonly isServing: boolean;
-  notify(input: InputOf<'trim'>): void;
+  notify(input: InputOf<'trim' | 'expireResults'>): void;
 }
 
 /** The node's part in trimming the history. */
@@ -346,6 +349,7 @@ export class Maintenance {
     for (const [partition, progress] of this.#progress) {
       const { log } = partition;
       if (!everything) {
+        this.#expireResults(partition);
         this.#maybeTrim(partition, progress);
       }
       releasePassedPins(partition, progress);
@@ -420,6 +424,25 @@ export class Maintenance {
     );
   }
 
+  #isLowOnSpace({ partition }: MaintainedPartition): boolean {
+    return this.isLowOnSpace || this.#keeper.hasLowMember(partition);
+  }
+
+  get #shortBytes(): number {
+    return this.#settings.history.bytes / shortHistory;
+  }
+
+  /** Asks the leader to drop the kept results that are due, or that a low disk has no space for. */
+  #expireResults(partition: MaintainedPartition): void {
+    const { state } = partition.log;
+    const hasResults = state instanceof DataPartitionState && state.results.count > 0;
+    const history = hasResults && partition.isServing ? this.#keeper.limits() : undefined;
+    if (history !== undefined) {
+      const lowDiskBytes = this.#isLowOnSpace(partition) ? this.#shortBytes : undefined;
+      partition.notify({ type: 'expireResults', historyMs: history.ms, lowDiskBytes });
+    }
+  }
+
   /**
    * Asks the leader to drop log history beyond the size or age limit. It takes effect at commit.
    */
@@ -437,7 +460,7 @@ export class Maintenance {
     if (!partition.isServing || knowsNoTime || this.#keepsMoves(partition, progress)) {
       return;
     }
-    const isLowOnSpace = this.isLowOnSpace || this.#keeper.hasLowMember(partition.partition);
+    const isLowOnSpace = this.#isLowOnSpace(partition);
     const now = this.#clock.earliest();
     const point = this.#dueTrim(partition, now, isLowOnSpace);
     if (point === undefined) {
@@ -469,8 +492,7 @@ export class Maintenance {
     isLowOnSpace: boolean,
   ): TrimPoint | undefined {
     if (isLowOnSpace) {
-      const shortBytes = this.#settings.history.bytes / shortHistory;
-      return log.span.dueTrim(now, Math.min(log.span.limits.bytes, shortBytes));
+      return log.span.dueTrim(now, Math.min(log.span.limits.bytes, this.#shortBytes));
     }
 
     const due = log.span.dueTrim(now);

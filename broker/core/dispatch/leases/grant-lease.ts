@@ -3,6 +3,7 @@ import { messageSize } from '../../groups/data-partition-state.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import type { ChosenMessage } from '../../groups/order/delivery-lane.ts';
 import { lastTakenBackAttempt } from '../../groups/taken-back-messages.ts';
+import { keptJobOf } from '../../results/kept-job.ts';
 import type { Lease, LeaseGrant, WaitingConsumer } from './lease.ts';
 import { type LeaseCounter, leaseNonce } from './lease-nonce.ts';
 import type { LeaseTable } from './lease-table.ts';
@@ -19,6 +20,7 @@ export interface LeaseContext {
   readonly leaderEpoch: number;
   readonly now: number;
   readonly leaseCounter: LeaseCounter;
+  readonly state: { readonly results: { readonly queues: ReadonlyMap<number, unknown> } };
   readonly failureStreaks: {
     /** Records a redelivery, and returns how often in a row the message's lease ran out. */
     redelivered(lease: Lease): number;
@@ -63,6 +65,9 @@ export function grantLease(
     deadline: now + (waiter.leaseMs ?? group.definition.leaseMs),
     settling: undefined,
   };
+  if (group.definition.keepAckedIds || context.state.results.queues.has(group.id)) {
+    lease.job = keptJobOf(offset, message, publishedAt);
+  }
   leases.set(offset, lease);
   group.index?.order.main.delivered(candidate);
 

@@ -1,4 +1,4 @@
-import type { IMessage } from '../../../../proto/log/protobuf-types.ts';
+import type { IKeptJob, IMessage } from '../../../../proto/log/protobuf-types.ts';
 import type { DeliveryCandidate } from '../next-offsets-buffer.ts';
 import type { LeaseClaim } from './lease-token.ts';
 
@@ -32,6 +32,8 @@ export interface Lease extends LeaseClaim, EndingMessage, LeaseHolder {
   /** When this leader granted the lease. Absent if an earlier leader did. */
   readonly grantedAt?: number;
   readonly publishedAt?: number;
+  /** The facts for an ack that keeps a result or an id, if they are known (list-kept-jobs.ts). */
+  job?: IKeptJob;
   deadline: number;
   /**
    * Whether the holder's token was revoked, and the lease waits for an extension with another

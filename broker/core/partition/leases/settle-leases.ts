@@ -25,6 +25,7 @@ import type {
 import type { LeaderContext } from '../leader-context.ts';
 import { LeaderPart } from '../leader-part.ts';
 import { AckCollector, deadEntry, type FailedLease, returnedEntry } from '../settle-entries.ts';
+import { mustListJob, readKeptJobs } from './list-kept-jobs.ts';
 import { refuseStaleLease } from './refuse-stale-lease.ts';
 import { resumeLeases } from './resume-expired-leases.ts';
 
@@ -61,6 +62,9 @@ export function settleLeases(
   }
 
   const dispatcher = leader.dispatcherOf(group);
+  if (readMissingJobs(leader, dispatcher, input, isDiskFull)) {
+    return;
+  }
   leader.attempts.recordLateAcks(groupId, items, leader.now);
   if (input.late && resumeLeases(leader, dispatcher, input)) {
     return;
@@ -133,6 +137,40 @@ export function settleLeases(
   });
 }
 
+/**
+ * Reads the facts that the acks of a request lack (list-kept-jobs.ts), and then handles the request
+ * once more. Returns whether it must wait for that.
+ */
+function readMissingJobs(
+  leader: LeaderContext,
+  dispatcher: GroupDispatcher,
+  input: InputOf<'settle'>,
+  isDiskFull: boolean,
+): boolean {
+  const lacking: Lease[] = [];
+  for (const item of input.items) {
+    const isListed =
+      item.action.kind === 'ack' &&
+      mustListJob(leader, dispatcher.group, item.claim?.offset ?? -1, hasResult(item));
+    const lease = isListed ? findLease(item, dispatcher) : undefined;
+    if (lease !== undefined && lease.job === undefined && lease.settling === undefined) {
+      lacking.push(lease);
+    }
+  }
+  if (lacking.length === 0) {
+    return false;
+  }
+
+  const offsets = lacking.map(({ offset }) => offset);
+  readKeptJobs(leader, input, offsets, (jobAt) => {
+    for (const lease of lacking) {
+      lease.job = jobAt(lease.offset);
+    }
+    settleLeases(leader, input, isDiskFull);
+  });
+  return true;
+}
+
 /** Whether a group's order, limits or rules can keep a message back until an ack is committed. */
 function deliveryNeedsAcks({ gates }: LeaderContext, { group, leases }: GroupDispatcher): boolean {
   const isLimited = group.definition.maxLeased !== undefined || leases.size >= limits.leasedMax / 2;
@@ -187,7 +225,9 @@ function act(
 
   leader.failureStreaks.forget(lease);
   if (action.kind === 'ack') {
-    acked.add(lease, action.result);
+    const { result } = action;
+    const isListed = mustListJob(leader, dispatcher.group, lease.offset, result !== undefined);
+    acked.add(lease, result, isListed ? lease.job : undefined);
   } else if (action.kind === 'reject') {
     failed.push({ lease, dueAt: 0, reason: 'rejected', error: action.reason });
   } else {

@@ -1,4 +1,5 @@
 import { limits } from '../../../../proto/limits.ts';
+import type { IKeptJob } from '../../../../proto/log/protobuf-types.ts';
 import { type IRevivedJob, Outcome, PurgeScope } from '../../../../proto/log/protobuf-types.ts';
 import { jobOwnerOf } from '../../dedup/unique-job-ids.ts';
 import type { GroupDispatcher } from '../../dispatch/group-dispatcher.ts';
@@ -9,6 +10,7 @@ import { lastTakenBackAttempt } from '../../groups/taken-back-messages.ts';
 import type { InputOf } from '../input-and-effect-types.ts';
 import type { LeaderContext } from '../leader-context.ts';
 import { LeaderPart } from '../leader-part.ts';
+import { mustListJob, readKeptJobs } from '../leases/list-kept-jobs.ts';
 import type { UniqueJobs } from '../publish/unique-jobs.ts';
 import { settledEntry } from '../settle-entries.ts';
 import { deleteMessages } from './delete-messages.ts';
@@ -48,6 +50,8 @@ export class GroupOperations extends LeaderPart {
    * another queue.
    */
   readonly #copiedUpTo = new WeakMap<DeliveryGroup, number>();
+  /** The facts that were read for waiting late acks, whose jobs keep their ids. */
+  readonly #lateAckJobs = new WeakMap<InputOf<'deleteMessage'>, IKeptJob>();
   /** The groups whose dead letters are being copied right now, and will be deleted next. */
   readonly #copying = new WeakSet<DeliveryGroup>();
 
@@ -376,6 +380,15 @@ export class GroupOperations extends LeaderPart {
       this.leader.refuse(id, 'stale_lease');
       return;
     }
+    const job = this.#lateAckJobs.get(input);
+    if (ackedAttempt && !job && mustListJob(this.leader, dispatcher.group, offset, false)) {
+      readKeptJobs(this.leader, input, [offset], (jobAt) => {
+        this.#lateAckJobs.set(input, jobAt(offset));
+        this.leader.locks.defer(input);
+      });
+      return;
+    }
+
     const isReturned = !dispatcher.group.isWaitingInOrder(offset);
     const ended = { offset, from, size, isReturned };
     const entry = settledEntry(
@@ -384,6 +397,9 @@ export class GroupOperations extends LeaderPart {
       [ended],
       by,
     );
+    if (job !== undefined) {
+      entry.settled!.kept = [job];
+    }
     const last = this.leader.append(entry);
     if (lease !== undefined) {
       this.leader.endLeasesWith([lease], 'delete', last);

@@ -1,12 +1,12 @@
 import { limits } from '../../../../proto/limits.ts';
 import type { IJobOrigin, IMessage, IRevivedJob } from '../../../../proto/log/protobuf-types.ts';
-import type { AckedJob } from '../../dedup/acked-ids.ts';
 import { asOwnJob, hasCopyKey } from '../../dedup/keep-id-across-moves.ts';
 import { senderOf, type UniqueIdHolder } from '../../dedup/unique-job-ids.ts';
 import { messageSize } from '../../groups/data-partition-state.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import { historyStartOf } from '../../log/history-start.ts';
 import { scheduledAt } from '../../postpone/postponed-state-lookups.ts';
+import { type IdKeeper, keeperOfId } from '../../results/keeper-of-id.ts';
 import type { PublishMessage, RefusedOutcome } from '../input-and-effect-types.ts';
 import type { LeaderContext } from '../leader-context.ts';
 
@@ -54,9 +54,9 @@ const tooManyIds: RefusedOutcome = {
  * A job whose `maxDelayMs` is over counts as leased for a replacement. A crash ends a lease, and
  * `next` stays behind that job.
  *
- * With `keepAckedIds`, a plain send is also a duplicate of an acked job (acked-ids.ts), and only
- * a user who could have replaced that job may replace it. In every other respect, such an id has no
- * holders.
+ * With `keepAckedIds`, a plain send is also a duplicate of an acked job (kept-results.ts), and
+ * only a user who could have replaced that job may replace it. In every other respect, such an id
+ * has no holders.
  *
  * A dead letter holds nothing. A redrive or a correction gives it its id back if nobody holds that,
  * and otherwise it runs without one. A moved copy that returns to its queue does the same, but
@@ -101,21 +101,20 @@ export class UniqueJobs {
     }
 
     const acked = this.#ackedWith(queue, message);
-    if (acked === undefined) {
-      return undefined;
+    if (acked === undefined || this.#leader.state.results.holdsAck(acked.ackOffset)) {
+      return acked?.offset;
     }
 
-    // Without its message, a result is shown only to the readers of the queue
-    // (await-message-ends.ts). The job's own user may then run it again.
+    // An ack from below feature level 12 names no sender. Without its message, its result is shown
+    // only to the readers of the queue. The job's own user may then run it again.
     const canRead = readsQueue || acked.offset >= historyStartOf(this.#leader.log);
     const isOfAnother = acked.sender !== undefined && acked.sender !== senderOf(message);
     return canRead || isOfAnother ? acked.offset : undefined;
   }
 
   /** The acked job that keeps the id of a message. */
-  #ackedWith(queue: DeliveryGroup, { dedupId }: IMessage): AckedJob | undefined {
-    const { state, log } = this.#leader;
-    return state.keptIds.find(queue.id, dedupId!, historyStartOf(log));
+  #ackedWith(queue: DeliveryGroup, { dedupId }: IMessage): IdKeeper | undefined {
+    return keeperOfId(this.#leader.log, queue, dedupId!);
   }
 
   /** A copy with the id of its job, if `queue move` returns it to that job's queue. */
@@ -395,7 +394,7 @@ const freeSlots = ({ uniqueJobIds }: DeliveryGroup): number =>
 /** Whether a send may replace a job. An id that was kept without its user belongs to nobody. */
 export function mayReplace(
   { message, replace, ownFrom = 0 }: PublishMessage,
-  { sender, offset }: KnownHolder | AckedJob,
+  { sender, offset }: KnownHolder | IdKeeper,
 ): boolean {
   if (replace === 'any' || sender === undefined) {
     return true;

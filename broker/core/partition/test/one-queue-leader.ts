@@ -22,6 +22,7 @@ export class OneQueueLeader extends TestLeader {
       senderRule,
       drawTermNonce,
       postponedMax,
+      catalog,
       ratedKeysMax,
       ...rest
     } = options;
@@ -32,6 +33,7 @@ export class OneQueueLeader extends TestLeader {
       ...(senderRule && { senderRule }),
       ...(drawTermNonce && { drawTermNonce }),
       ...(postponedMax && { postponedMax }),
+      ...(catalog && { catalog }),
       ...(ratedKeysMax && { ratedKeysMax }),
     });
     this.define(rest);

@@ -55,6 +55,12 @@ export interface Job extends JobOptions {
   rule?: Rule | undefined;
 }
 
+interface KeptId extends Pick<Job, 'offset' | 'owner'> {
+  readonly ackedAt: number;
+}
+
+/** The age limit of the history. */
+const historyMs = 9_000;
 /** How late a timer may fire: a sweep runs once a second, and may follow another timer. */
 const lateMs = 2_500;
 export const never = Number.POSITIVE_INFINITY;
@@ -75,7 +81,7 @@ export class JobModel {
   /** For each dedup id of a queue with a window: the stored message, and the end of its window. */
   readonly windows = new Map<string, { readonly offset: number; readonly until: number }>();
   /** The acked job of each kept dedup id. */
-  readonly keptIds = new Map<string, { readonly offset: number; readonly owner: string }>();
+  readonly keptIds = new Map<string, KeptId>();
   /** The jobs that were deleted while they were leased. */
   readonly #cancelled: Job[] = [];
   readonly deliveredAt: number[] = [];
@@ -119,6 +125,18 @@ export class JobModel {
       this.keptIds.clear();
     }
     this.leader.define(this.#logged);
+  }
+
+  /** Runs a pass of the node's maintenance, which ends the kept ids whose time is over. */
+  expireResults(): void {
+    const { keepResultsMs = -1 } = this.options;
+    const keepMs = keepResultsMs === -1 ? historyMs : keepResultsMs;
+    for (const [id, { ackedAt }] of this.keptIds) {
+      if (ackedAt + keepMs <= this.now) {
+        this.keptIds.delete(id);
+      }
+    }
+    this.leader.input({ type: 'expireResults', historyMs });
   }
 
   inState(...states: JobState[]): Job[] {
@@ -172,7 +190,7 @@ export class JobModel {
 
     if (job.holdsId && state === 'acked' && this.options.keepAckedIds && !this.hasSuccessor(job)) {
       const { offset, owner } = job;
-      this.keptIds.set(job.dedupId, { offset, owner });
+      this.keptIds.set(job.dedupId, { offset, owner, ackedAt: this.now });
     } else if (job.holdsId) {
       this.keptIds.delete(job.dedupId);
     }

@@ -35,7 +35,7 @@ export const queueOptionRules: {
   ttlMs: { values: [0, 0, 6_000, 20_000] },
   expiredTo: { values: ['drop', 'dead'] },
   deadTtlMs: { values: [0, 5_000, 30_000] },
-  keepResultsMs: { noEffect: 'It applies only after the ack.' },
+  keepResultsMs: { values: [-1, 4_000, 15_000] },
   // The router moves the letters. For the leader, the option only keeps them from expiring.
   deadTo: { values: ['', '', 'failed'] },
   dedupWindowMs: { values: [0, 5_000] },

@@ -104,9 +104,7 @@ function resultForHeldId(model: JobModel, { dedupId, replace, owner }: Drawn): s
   if (window && window.until > model.now) {
     return `duplicate of ${window.offset}`;
   }
-  const acked = model.keptIds.get(dedupId);
-  const kept = acked && acked.offset >= model.leader.state.trimmed ? acked : undefined;
-  const earlier = model.holders(dedupId).at(-1) ?? kept;
+  const earlier = model.holders(dedupId).at(-1) ?? model.keptIds.get(dedupId);
   if (earlier === undefined) {
     return undefined;
   }

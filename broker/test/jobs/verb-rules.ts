@@ -291,6 +291,8 @@ async function find(model: JobModel): Promise<void> {
       found >= (letter?.offset ?? -1),
       `find does not see the dead letter ${letter?.offset}`,
     );
+    const kept = model.keptIds.get(dedupId)?.offset ?? -1;
+    assert.ok(found >= kept, `find does not see the acked job ${kept}`);
   }
 
   const first = (await findInStore(model.leader, dedupId, true)) ?? -1;
@@ -361,6 +363,7 @@ export const verbRules: Readonly<Record<string, VerbRule | NoEffect>> = {
 export const eventRules: Readonly<Record<string, VerbRule>> = {
   time: { weight: 8, run: (model) => model.pass(model.random.pick([300, 3_000, 3_000, 7_000])) },
   checkpoint: { weight: 2, run: (model) => model.leader.checkpoint() },
+  maintenance: { weight: 3, run: (model) => model.expireResults() },
   'short history': {
     weight: 3,
     run: ({ leader }) => leader.input({ type: 'trim', below: leader.rows.length }),

@@ -19,6 +19,8 @@ export interface AdministratorHabits extends Habits {
   readonly chores: Readonly<Record<Chore, number>>;
   /** Probability of two concurrent operations on one queue. */
   readonly hurries: number;
+  /** Draws further options for a new queue. */
+  readonly moreOptions?: (random: Random) => Partial<GroupOptions>;
 }
 
 /** A client that creates, updates, purges, redrives, deletes and inspects queues. */
@@ -71,7 +73,8 @@ export class Administrator implements Participant {
     const { queues, actor } = this.#world;
     const byKey = () => this.#random.weighted({ none: 3, key: 1 });
     const unique = this.#world.hasUniqueIds && this.#uniqueOptions();
-    const options = { ...this.#options(), ordered: byKey(), fairBy: byKey(), ...unique };
+    const more = this.#habits.moreOptions?.(this.#random);
+    const options = { ...this.#options(), ordered: byKey(), fairBy: byKey(), ...unique, ...more };
     const removals = queues.removals(queue);
     const outcome = await this.#attempt(`creates ${queue}`, ['queue_exists'], async (router) => {
       const { name, id } = await router.createQueue(actor, queue, options);

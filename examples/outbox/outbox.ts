@@ -1,36 +1,57 @@
 /**
- * Relays the rows of an outbox table in PostgreSQL to a queue, until Ctrl-C. Your application
- * inserts a row in the transaction of its own change, so a crash cannot separate the two. Run one
- * relay for each queue. It needs the package `pg`. With `npm start` running:
+ * Relays the rows of an outbox table to a queue or topic, until Ctrl-C. Your application inserts a
+ * row in the transaction of its own change, so a crash cannot separate the two. Run one relay for
+ * each queue or topic. It needs the package `pg` or `mysql2`. With `npm start` running:
  *
  *     export DATABASE_URL=postgres://USER:PASSWORD@127.0.0.1/DATABASE
  *     psql $DATABASE_URL -f examples/outbox/outbox.sql
  *     psql $DATABASE_URL -c "INSERT INTO outbox (queue, payload) VALUES ('orders', '42')"
  *     ./chasqui queue create orders --dedup-window 24h
- *     node dist/examples/outbox/outbox.js [QUEUE]                    default: orders
+ *     node dist/examples/outbox/outbox.js [NAME] [--topic]           default: the queue orders
  *
- * After a crash the relay sends some rows again. The queue ignores them within its dedup window, so
- * make that longer than the relay or its database may be down.
+ * For MySQL or MariaDB, use outbox-mysql.sql, and a URL that begins with mysql://.
+ *
+ * After a crash the relay sends some rows again. The queue or topic ignores them within its dedup
+ * window, so make that longer than the relay or its database may be down.
  *
  * It uses the node that `npm start` runs, or the one in the variables CHASQUI_URL and
  * CHASQUI_TOKEN.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ChasquiError, connect, type OutgoingMessage } from 'chasqui-client';
-import pg from 'pg';
+import { parseArgs } from 'node:util';
+import { ChasquiError, connect } from 'chasqui-client';
 
 interface Row {
-  readonly position: string;
+  readonly position: string | number;
   readonly id: string;
+  readonly path: string | null;
   readonly payload: string;
   readonly key: string | null;
-  readonly headers: Record<string, string> | null;
+  readonly headers: string | null;
 }
 
-const [queue = 'orders'] = process.argv.slice(2);
+type Value = string | number;
+
+interface Database {
+  /** Runs a statement with a `?` for each value. The rows have their JSON as text. */
+  run(sql: string, values: Value[]): Promise<Row[]>;
+  end(): Promise<void>;
+}
+
+const args = parseArgs({ options: { topic: { type: 'boolean' } }, allowPositionals: true });
+const [name = 'orders'] = args.positionals;
+const kind = args.values.topic ? 'topic' : 'queue';
+const url = process.env.DATABASE_URL ?? '';
 const batchSize = 100;
+const timeoutMs = 10_000;
 /** The errors that the row itself causes. Every retry would get them again. */
-const faultsOfRow = ['payload_too_large', 'body_too_large', 'invalid_request', 'invalid_json'];
+const faultsOfRow = [
+  'payload_too_large',
+  'body_too_large',
+  'invalid_request',
+  'invalid_json',
+  'invalid_address',
+];
 
 const stop = new AbortController();
 process.once('SIGINT', () => stop.abort());
@@ -42,24 +63,16 @@ process.on('uncaughtException', (error) => {
   process.exit(1);
 });
 
-const chasqui = await connect({ timeoutMs: 10_000 });
-const database = new pg.Pool({
-  connectionString: process.env.DATABASE_URL,
-  connectionTimeoutMillis: 10_000,
-  query_timeout: 10_000,
-});
-// Without this listener, a restart of the database would end the process.
-database.on('error', ({ message }) => console.log(`the database has disconnected: ${message}`));
+const chasqui = await connect({ timeoutMs });
+const database = /^(mysql|mariadb):/.test(url) ? await openMysql() : await openPostgres();
 
 while (!stop.signal.aborted) {
-  // The payload is read as text, because JavaScript would round its long numbers.
   const rows = await query(
-    `SELECT position, id, payload::text, key, headers FROM outbox
-      WHERE queue = $1 AND refused IS NULL ORDER BY position LIMIT $2`,
-    [queue, batchSize],
+    `SELECT * FROM outbox
+      WHERE ${kind} = ? AND refused IS NULL ORDER BY position LIMIT ${batchSize}`,
+    [name],
   );
-  const finished = rows.length > 0 ? await relay(rows) : 0;
-  if (finished < batchSize) {
+  if ((await relay(rows)) < batchSize) {
     await pause();
   }
 }
@@ -69,16 +82,25 @@ console.log('stopped');
 
 /** Sends rows, deletes the stored ones, and sets the bad ones aside. Returns how many are gone. */
 async function relay(rows: readonly Row[]): Promise<number> {
-  const errors = await send(rows);
+  // Concurrent sends share a request, and keep their order.
+  const results = await Promise.allSettled(rows.map(send));
 
-  const stored = rows.filter((row) => !errors.has(row)).map((row) => row.position);
-  await query('DELETE FROM outbox WHERE position = ANY($1)', [stored]);
+  const stored = rows.filter((_, index) => results[index]!.status === 'fulfilled');
+  if (stored.length > 0) {
+    const positions = stored.map((row) => row.position);
+    await query(`DELETE FROM outbox WHERE position IN (${positions.map(() => '?')})`, positions);
+  }
 
   const waiting: ChasquiError[] = [];
-  for (const [{ position }, error] of errors) {
+  for (const [index, result] of results.entries()) {
+    if (result.status === 'fulfilled') {
+      continue;
+    }
+    const { position } = rows[index]!;
+    const error: ChasquiError = result.reason;
     if (faultsOfRow.includes(error.code)) {
       const reason = `${error.code}: ${error.message}`;
-      await query('UPDATE outbox SET refused = $2 WHERE position = $1', [position, reason]);
+      await query('UPDATE outbox SET refused = ? WHERE position = ?', [reason, position]);
       console.log(`row ${position} is set aside: ${reason}`);
     } else if (error.retryable || error.status >= 500) {
       waiting.push(error);
@@ -93,43 +115,27 @@ async function relay(rows: readonly Row[]): Promise<number> {
   return rows.length - waiting.length;
 }
 
-/** Sends rows, and returns the error of each row that the broker has not confirmed. */
-async function send(rows: readonly Row[]): Promise<Map<Row, ChasquiError>> {
-  const errors = new Map<Row, ChasquiError>();
-  try {
-    await chasqui.queue(queue).send(rows.map(messageOf));
-  } catch (error) {
-    if (!(error instanceof ChasquiError && error.results)) {
-      throw error;
-    }
-    // The send throws if one message fails, although it may have stored all the others.
-    for (const [index, result] of error.results.entries()) {
-      if (result instanceof Error) {
-        errors.set(rows[index]!, result instanceof ChasquiError ? result : error);
-      }
-    }
-  }
-  return errors;
-}
-
-function messageOf({ id, payload, key, headers }: Row): OutgoingMessage {
-  return {
+function send({ id, path, payload, key, headers }: Row) {
+  const message = {
     dedupId: id,
-    payload: Buffer.from(payload),
+    payload: Buffer.from(payload), // Parsing it would round its long numbers.
     contentType: 'application/json',
     key: key ?? undefined,
-    headers: headers ?? undefined,
+    headers: JSON.parse(headers ?? 'null') ?? undefined,
   };
+  return kind === 'topic'
+    ? chasqui.topic(name).publish(path ?? '', message)
+    : chasqui.queue(name).send(message);
 }
 
 /**
  * Runs a statement, and retries it until the relay stops. So the relay does not send a stored row
  * again and again while the database is read-only.
  */
-async function query(sql: string, values: unknown[]): Promise<Row[]> {
+async function query(sql: string, values: Value[]): Promise<Row[]> {
   do {
     try {
-      return (await database.query<Row>(sql, values)).rows;
+      return await database.run(sql, values);
     } catch (error) {
       console.log(`the database has failed, trying again in a second: ${error}`);
       await pause();
@@ -140,4 +146,46 @@ async function query(sql: string, values: unknown[]): Promise<Row[]> {
 
 function pause(): Promise<void> {
   return sleep(1_000, undefined, { signal: stop.signal }).catch(() => {});
+}
+
+async function openPostgres(): Promise<Database> {
+  const { Pool, types } = await import('pg');
+  types.setTypeParser(types.builtins.JSON, String);
+  types.setTypeParser(types.builtins.JSONB, String);
+  const pool = new Pool({
+    connectionString: url,
+    connectionTimeoutMillis: timeoutMs,
+    query_timeout: timeoutMs,
+  });
+  // Without this listener, a restart of the database would end the process.
+  pool.on('error', ({ message }) => console.log(`the database has disconnected: ${message}`));
+
+  return {
+    async run(sql, values) {
+      let count = 0;
+      const numbered = sql.replaceAll('?', () => `$${++count}`);
+      return (await pool.query<Row>(numbered, values)).rows;
+    },
+    end: () => pool.end(),
+  };
+}
+
+async function openMysql(): Promise<Database> {
+  const { createPool } = await import('mysql2/promise');
+  const pool = createPool({ uri: url, connectTimeout: timeoutMs, jsonStrings: true });
+
+  return {
+    async run(sql, values) {
+      const connection = await pool.getConnection();
+      try {
+        const [rows] = await connection.execute({ sql, timeout: timeoutMs }, values);
+        connection.release();
+        return rows as Row[];
+      } catch (error) {
+        connection.destroy(); // The pool would keep a connection that hangs, or is read-only.
+        throw error;
+      }
+    },
+    end: () => pool.end(),
+  };
 }

@@ -1,5 +1,7 @@
+import { join } from 'node:path';
 import { freePorts } from '../../broker/test/rig/network/free-ports.ts';
 import { type NodeProcess, withNodeProcess } from '../../broker/test/rig/with-node-process.ts';
+import { WrongClock } from '../../broker/test/rig/wrong-clock.ts';
 import { type Chasqui, connect } from '../../tui/client/client.ts';
 import { RunningExample } from './running-example.ts';
 
@@ -66,6 +68,12 @@ export class FailureRig {
     const result = await meanwhile?.();
     await this.#node.restart({ listen: this.addresses });
     return result as T;
+  }
+
+  /** Kills the node, and starts it with a clock that is ahead. Needs the package libfaketime. */
+  restartLater(seconds: number): Promise<void> {
+    this.#node.environment = new WrongClock(join(this.#node.data, 'clock'), seconds).environment;
+    return this.restart('SIGKILL');
   }
 
   /** The output of all recipes. */

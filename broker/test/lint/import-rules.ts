@@ -426,7 +426,7 @@ export const layers: readonly Layer[] = [
     packages: ['@nestjs/common', '@nestjs/core', 'chasqui-client'],
     node: true,
   },
-  { at: ['examples/outbox/'], ours: [], packages: ['chasqui-client', 'pg'], node: true },
+  { at: ['examples/outbox/'], ours: [], packages: ['chasqui-client', 'pg', 'mysql2'], node: true },
   { at: ['examples/webhook-target/'], ours: [], packages: ['standardwebhooks'], node: true },
   { at: ['examples/'], ours: [], packages: ['chasqui', 'chasqui-client'], node: true },
 ];

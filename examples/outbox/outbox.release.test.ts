@@ -23,7 +23,7 @@ type Kind = 'queue' | 'topic';
 
 interface Product {
   readonly name: string;
-  readonly packages: Parameters<typeof missingPackage>;
+  readonly packages: readonly string[];
   readonly withServer: (body: (server: Server) => Promise<void>) => Promise<void>;
   readonly schema: string;
   /** The column `key`, as a statement must write it. */
@@ -39,7 +39,7 @@ const ofMysql = {
 };
 const postgres: Product = {
   name: 'PostgreSQL',
-  packages: [...postgresPackages],
+  packages: postgresPackages,
   withServer: (body) => withPostgres(body, hastyPostgres),
   schema: readFileSync('examples/outbox/outbox.sql', 'utf8'),
   key: 'key',
@@ -50,13 +50,13 @@ const products: readonly Product[] = [
   {
     ...ofMysql,
     name: 'MariaDB',
-    packages: [...mariadbPackages],
+    packages: mariadbPackages,
     withServer: (body) => withMariadb(body, hastyMysql),
   },
   {
     ...ofMysql,
     name: 'MySQL',
-    packages: [...mysqlPackages],
+    packages: mysqlPackages,
     withServer: (body) => withMysql(body, hastyMysql),
   },
 ];

@@ -39,7 +39,7 @@ function tools({ router, runtime }: RuntimeRig) {
     async createBeside(beside: string) {
       const [wanted] = (await router.topics.get(ann, beside)).partitions;
       for (let n = 0; ; n++) {
-        const { name, partitions } = await router.topics.create(ann, `neighbour-${n}`);
+        const { name, partitions } = await router.topics.create(ann, `neighbour-${n}`, {});
         if (partitions[0] === wanted) {
           return name;
         }
@@ -57,7 +57,7 @@ for (const form of ['plain', 'packed']) {
         pack(1_000);
       }
       await rig.router.topics.create(ann, 'long', { dedupWindowMs: dayMs });
-      await rig.router.topics.create(ann, 'usual');
+      await rig.router.topics.create(ann, 'usual', {});
       const repeat = async () => [await duplicates('long', [1]), await duplicates('usual', [1])];
       assert.equal(await repeat(), [0, 0]);
 
@@ -77,7 +77,7 @@ test('a change of the window applies to the ids that the topic remembers, and an
   withRuntime(async (rig) => {
     const { duplicates } = tools(rig);
     const { topics } = rig.router;
-    await topics.create(ann, 'events');
+    await topics.create(ann, 'events', {});
     await duplicates('events', [1]);
 
     await topics.update(ann, 'events', { dedupWindowMs: hourMs });
@@ -136,7 +136,7 @@ test('with several partitions, a repeat needs the same key, or without a key the
 
 test('a window below five minutes or above a day is refused, so no MQTT will is doubled', () =>
   withRuntime(async ({ router: { topics } }) => {
-    await topics.create(ann, 'events');
+    await topics.create(ann, 'events', {});
     for (const dedupWindowMs of [0, 5 * minuteMs - 1, dayMs + 1]) {
       const calls = [
         refusalOf(topics.create(ann, 'other', { dedupWindowMs })),

@@ -10,6 +10,7 @@ import { limitPerKey, orderedQueue, plainQueue, ratePerKey, subscription } from 
 import { keptResults, results } from './rows/results.ts';
 import { schedule } from './rows/schedules.ts';
 import { sqs, sqsSubscription } from './rows/sqs.ts';
+import { topicDedupWindow } from './rows/topic-dedup.ts';
 import { webhook } from './rows/webhooks.ts';
 
 export const rows: readonly Row[] = [
@@ -18,6 +19,7 @@ export const rows: readonly Row[] = [
   limitPerKey,
   ratePerKey,
   subscription,
+  topicDedupWindow,
   changedFilters,
   results,
   keptResults,

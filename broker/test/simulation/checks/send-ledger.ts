@@ -1,4 +1,3 @@
-import { limits } from '../../../../proto/limits.ts';
 import type { Delivery, SendResult } from '../../../router/messages/message-types.ts';
 import type { NaivePartition } from '../models/naive-partition.ts';
 import type { NaiveMessage } from '../models/naive-queue.ts';
@@ -177,12 +176,12 @@ export class SendLedger {
     const model = this.partitions.get(partition);
     const published = model?.publishedAt(offset);
     if (published !== undefined) {
-      const { address, payload, dedupId, publishedAt } = published;
+      const { address, payload, dedupId, publishedAt, topic } = published;
       return {
         target: address,
         payload,
         dedupId,
-        dedupUntil: publishedAt + limits.dedupWindowMsDefault,
+        dedupUntil: publishedAt + topic.mostWindow,
       };
     }
     const found = model?.messageAt(offset);

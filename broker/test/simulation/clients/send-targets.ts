@@ -7,6 +7,8 @@ export interface TopicPlan {
   readonly name: string;
   readonly partitions: number;
   readonly isPrivate?: boolean;
+  /** The dedup windows that administrators choose from, in ms. No seed draws any. */
+  readonly dedupWindows?: readonly number[];
 }
 
 export function queueTargetPicker({ queues, partitions }: World): TargetPicker {

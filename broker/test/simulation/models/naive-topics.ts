@@ -33,6 +33,9 @@ export interface NaiveTopic {
   mostBytes: number;
   /** Longest time to live among the topic's definitions; Infinity for none. */
   mostTtl: number;
+  /** Shortest and longest dedup window among the topic's definitions. */
+  leastWindow: number;
+  mostWindow: number;
   /** All messages ever published, by offset. */
   readonly messages: NaivePublished[];
   /** The retained message of each address. */
@@ -73,7 +76,7 @@ export class NaiveTopics {
     const other =
       dedupId === '' ? undefined : topic.messages.findLast((one) => one.dedupId === dedupId);
     must(
-      !other || other.publishedAt + limits.dedupWindowMsDefault <= publishedAt,
+      !other || other.publishedAt + topic.leastWindow <= publishedAt,
       `${offset} repeats the dedup id of ${other?.offset}`,
     );
     const isInTime =
@@ -102,6 +105,7 @@ export class NaiveTopics {
     const ms = options?.retentionMs ?? 0;
     const bytes = options?.retentionBytes ?? 0;
     const ttl = options?.ttlMs || Number.POSITIVE_INFINITY;
+    const window = options?.dedupWindowMs || limits.dedupWindowMsDefault;
     const definedAt = catalogOffset ?? 0;
     const known = this.topics.get(id ?? 0);
     if (known === undefined) {
@@ -111,6 +115,8 @@ export class NaiveTopics {
         name: name ?? '',
         definedAt,
         ...spans,
+        leastWindow: window,
+        mostWindow: window,
         messages: [],
         trimmed: 0,
         isRemoved: false,
@@ -126,6 +132,8 @@ export class NaiveTopics {
     known.leastBytes = Math.min(known.leastBytes, bytes);
     known.mostBytes = Math.max(known.mostBytes, bytes);
     known.mostTtl = Math.max(known.mostTtl, ttl);
+    known.leastWindow = Math.min(known.leastWindow, window);
+    known.mostWindow = Math.max(known.mostWindow, window);
   }
 
   remove(id: number): void {

@@ -404,7 +404,7 @@ test('subscribing again changes options, never the filter', () =>
     assert.is((await subscribe(alice, 's', 'orders/#')).body.code, 'subscription_exists');
     assert.is(
       (await alice('PATCH', '/v1/subscriptions/s', { json: { filter: '#' } })).body.code,
-      'invalid_request',
+      'invalid_filter',
     );
   }));
 

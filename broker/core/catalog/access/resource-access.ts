@@ -113,7 +113,7 @@ export function topicRefusal(
   }
   return filtersOf(record).includes(denied)
     ? `Its owner may not read the topic ${topic.name} any more, or not all of ${denied}.`
-    : `It may still hold messages of its former filter ${denied}, which its owner may not read. It opens a few seconds after the messages and dead letters from before the change are consumed or purged.`;
+    : `It may still hold messages of its former filter ${denied}, which its owner may not read. Ask for a grant, or have its messages and dead letters purged. It opens a few seconds after the earlier ones are gone.`;
 }
 
 /** The result of `deniedToOwner` for each subscription, until a permission changes. */

@@ -15,7 +15,7 @@ import { patienceMs } from '../rig/wait-until.ts';
  * The number of data partitions. Each queue and topic gets its own, so that no row shifts the
  * offsets of another.
  */
-export const partitions = 48;
+export const partitions = 64;
 
 /** The ports of the node that the clients use. They stay the same through restarts. */
 export interface Ports {

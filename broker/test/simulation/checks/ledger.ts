@@ -8,6 +8,7 @@ import {
   type NaiveQueue,
 } from '../models/naive-queue.ts';
 import { scheduledPayload } from '../models/naive-schedules.ts';
+import { type Granted, KeyRateCheck } from './key-rate-check.ts';
 import { positionOf, type Send, SendLedger } from './send-ledger.ts';
 
 /** Positions of fields in a lease token. */
@@ -75,6 +76,7 @@ export class Ledger extends SendLedger {
   /** Messages sent before this tick may have had a lease that no consumer saw. */
   #allUnseenUntil = 0;
   readonly #messages = new Map<NaiveMessage, MessageRecord>();
+  readonly #keyRates = new KeyRateCheck();
   readonly #leases = new Map<string, Lease>();
   /** Queues for which the response to a receive was lost during this boot. */
   readonly #forgotten = new Set<string>();
@@ -157,6 +159,7 @@ export class Ledger extends SendLedger {
       if (found !== undefined) {
         this.#checkTime(found, delivery, leasedAt);
         this.#checkKey(found, delivery);
+        this.#checkKeyRate(found.queue, delivery, { askedAt, now });
         this.#checkLeft(found, delivery, leasedAt);
         this.#checkPause(found.queue, delivery, askedAt, leaseMs);
       }
@@ -243,6 +246,13 @@ export class Ledger extends SendLedger {
     }
     this.#checkOrder(found.queue, id, askedAt);
     return true;
+  }
+
+  #checkKeyRate(queue: NaiveQueue, { key = '', lease }: Delivery, granted: Granted): void {
+    const violation = this.#keyRates.delivered(queue, this.#termOf(lease), key, granted);
+    if (violation !== undefined) {
+      this.report('early', violation);
+    }
   }
 
   #sendOf(text: string, found: Found | undefined): Send | undefined {

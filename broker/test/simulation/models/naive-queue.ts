@@ -115,6 +115,8 @@ export interface NaiveQueue {
   isThrottled: boolean;
   /** The limit with which the queue was created. 0 means none. */
   readonly maxLeasedPerKey: number;
+  /** The rate with which the queue was created. Empty means none. */
+  readonly ratePerKey: string;
   /** The highest `joined` of its messages. */
   joins: number;
   /** Longest lease time among the group's definitions. */
@@ -438,8 +440,11 @@ export function newQueue(
     isOrdered: options?.ordered === 'key',
     hasUniqueIds: options?.dedupUntil === 'end',
     isFair: options?.fairBy === 'key',
-    isThrottled: Boolean(options?.rate || options?.maxLeased || options?.maxLeasedPerKey),
+    isThrottled: Boolean(
+      options?.rate || options?.ratePerKey || options?.maxLeased || options?.maxLeasedPerKey,
+    ),
     maxLeasedPerKey: options?.maxLeasedPerKey ?? 0,
+    ratePerKey: options?.ratePerKey ?? '',
     joins: 0,
     mostLeaseMs: options?.leaseMs ?? 0,
     ...boundsOf(options),

@@ -202,4 +202,15 @@ test('the backoff after a refusal does not use up the rate', () =>
     assert.ok(steady() - startedAt < 3_600_000);
   }));
 
+test('a webhook gets the messages of other keys first, and the rest when their key opens', () =>
+  withQueue({ ratePerKey: '1/10s' }, async ({ target, send, until, steady }) => {
+    const startedAt = steady();
+    for (const text of ['a1', 'a2', 'b1']) {
+      await send(text, text[0]);
+    }
+    await until('acked', 3);
+    assert.is(target.bodies.at(-1), 'a2');
+    assert.ok(steady() - startedAt >= 10_000);
+  }));
+
 test.run();

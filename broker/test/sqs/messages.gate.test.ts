@@ -254,6 +254,16 @@ sqsTest("a queue's delay applies unless the message has its own", async (node) =
   );
 });
 
+sqsTest('a rate for each key limits each message group of a standard queue', async (node) => {
+  await node.rest('POST', '/queues', { name: 'rated', ratePerKey: '1/h' });
+  const { QueueUrl } = await node.sqs.getQueueUrl({ QueueName: 'rated' });
+  for (const MessageBody of ['a1', 'a2', 'b1']) {
+    await node.sqs.sendMessage({ QueueUrl, MessageBody, MessageGroupId: MessageBody[0] });
+  }
+  const received = await node.receive({ QueueUrl: QueueUrl! });
+  assert.equal(received.map(({ Body }) => Body).sort(), ['a1', 'b1']);
+});
+
 sqsTest('a FIFO queue gives one message of each group, and drops duplicates', async (node) => {
   const { name, at } = await node.queue({ FifoQueue: 'true' });
   const send = (MessageBody: string, MessageDeduplicationId?: string) =>

@@ -25,7 +25,6 @@ export type IMovedLetter = chasqui.v1.IMovedLetter;
 export type IGroupState = chasqui.v1.IGroupState;
 export type IReplaced = chasqui.v1.IReplaced;
 export type IRuleWindow = chasqui.v1.IRuleWindow;
-export type IKeyWindow = chasqui.v1.IKeyWindow;
 export type IRevivedJob = chasqui.v1.IRevivedJob;
 export type IJobOrigin = chasqui.v1.IJobOrigin;
 export type ITrimmed = chasqui.v1.ITrimmed;

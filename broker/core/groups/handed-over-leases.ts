@@ -1,9 +1,4 @@
-import type {
-  IKeyWindow,
-  ILeaseState,
-  ILeases,
-  IRuleWindow,
-} from '../../../proto/log/protobuf-types.ts';
+import type { ILeaseState, ILeases, IRuleWindow } from '../../../proto/log/protobuf-types.ts';
 
 /**
  * The leases and recent deliveries of one group, as a leader logs them before a planned leader
@@ -24,8 +19,8 @@ export class HandedOverLeases {
   recentDeliveries: readonly number[] = [];
   /** The rate windows of the rules of postponement. */
   ruleWindows: readonly IRuleWindow[] = [];
-  /** The rate windows of the keys. They can be large, so the leader that takes them removes them. */
-  keyWindows: readonly IKeyWindow[] = [];
+  /** The rate windows of the keys, in slices. The leader that takes them removes them. */
+  keyWindows: readonly Uint8Array[] = [];
 
   /** Whether a new leader has something to take over when it begins to serve. */
   get isPending(): boolean {
@@ -40,7 +35,8 @@ export class HandedOverLeases {
       this.ruleWindows = ruleWindows;
     }
     this.handedOver = [...(isFirst ? [] : this.handedOver), ...(leases ?? [])];
-    this.keyWindows = (isFirst ? [] : this.keyWindows).concat(keyWindows ?? []);
+    const slices = keyWindows?.length ? [keyWindows] : [];
+    this.keyWindows = [...(isFirst ? [] : this.keyWindows), ...slices];
   }
 
   /**

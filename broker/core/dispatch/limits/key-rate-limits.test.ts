@@ -194,7 +194,7 @@ for (const hold of ['key', 'queue'] as const) {
   test(`a message that passes a hold of its ${hold} obeys the rate of its key`, () => {
     const leader = ratedQueue('2/m', { ttlMs: 20 * minute, maxHoldMs: hour });
     sendKeys(leader, 'aaaa');
-    const nack = { kind: 'nack', delayMs: hour, error: '', isTemporary: true, hold } as const;
+    const nack = { kind: 'nack', delayMs: hour, error: '', temporary: true, hold } as const;
     leader.settle(leader.receive(1), nack);
     assert.is(takeKeys(leader), '');
     leader.pass(11 * minute);
@@ -230,6 +230,18 @@ test('a changed rate applies to the deliveries so far, and wakes a waiting recei
 
   changeRate(leader, '');
   assert.equal([takeKeys(leader), keyRatesOf(leader).keyCount], ['aaaa', 0]);
+});
+
+test('after the rate is lowered, a key opens when enough deliveries have left its window', () => {
+  const leader = ratedQueue('3/h');
+  for (const keys of ['a', 'a', 'aa']) {
+    leader.pass(minute);
+    sendKeys(leader, keys);
+    takeAll(leader);
+  }
+  changeRate(leader, '1/h');
+  const { key } = limitsOf(leader).fullKey!;
+  assert.is(keyRatesOf(leader).opensInMs(leader.group, key, leader.now), hour);
 });
 
 test('a window with all its slots loses no delivery when the period grows', () => {

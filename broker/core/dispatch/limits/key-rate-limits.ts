@@ -9,11 +9,11 @@
 // suspends it again.
 
 import { limits } from '../../../../proto/limits.ts';
-import type { IKeyWindow } from '../../../../proto/log/protobuf-types.ts';
 import { parseRate } from '../../../../proto/shared/text/parse-rate.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import { type ChosenMessage, keysPerStepMax } from '../../groups/order/delivery-lane.ts';
 import type { DeadlineBuckets } from '../deadline-buckets.ts';
+import { decodeKeyWindows, encodeKeyWindows } from './key-window-codec.ts';
 import { KeyWindows } from './key-windows.ts';
 
 /**
@@ -107,11 +107,11 @@ export class KeyRateLimits {
 
   /** Lets a group's keys take turns again whose windows have opened, and plans for the next. */
   resumeOpened(group: DeliveryGroup, now: number): void {
-    if (group.definition.ratePerKey === undefined) {
+    const windows = this.#groups.get(group.id)?.windows;
+    if (windows === undefined) {
       return;
     }
 
-    const { windows } = this.#ratedGroupOf(group);
     for (let count = 0; count < keysPerStepMax; count++) {
       const key = windows.takeOpened(this.#steady(now));
       if (key === undefined) {
@@ -171,17 +171,20 @@ export class KeyRateLimits {
     return at === undefined ? undefined : at + this.#shiftMs;
   }
 
-  /** The windows of the `max` most recently used keys for the next leader, by group id. */
-  encode(max: number, now: number): Map<number, IKeyWindow[]> {
-    const encoded = new Map<number, IKeyWindow[]>();
-    for (const { rated, key } of this.#newest(max)) {
-      const window = rated.windows.windowOf(key);
-      if (window.allowance(rated.windows.rate, this.#steady(now)) < rated.windows.rate.count) {
-        window.clockSet(this.#shiftMs);
-        encoded.getOrInsert(rated.group.id, []).push({ key, recentDeliveries: window.encode() });
+  /** Yields the windows of the `max` most recently used keys for the next leader, in slices. */
+  *encode(max: number, sliceMax: number): Generator<{ group: number; keyWindows: Uint8Array }> {
+    for (const [{ group, windows }, used] of Map.groupBy(this.#newest(max), ({ rated }) => rated)) {
+      // The next leader inserts ascending keys fastest.
+      const keys = Float64Array.from(used, ({ key }) => key).sort();
+      for (let start = 0; start < keys.length; start += sliceMax) {
+        const slice = Array.from(keys.subarray(start, start + sliceMax), (key) => {
+          const window = windows.windowOf(key);
+          window.clockSet(this.#shiftMs);
+          return { key, pairs: window.encode() };
+        });
+        yield { group: group.id, keyWindows: encodeKeyWindows(slice) };
       }
     }
-    return encoded;
   }
 
   /** Takes over the windows that the previous leader has logged for a group. */
@@ -191,12 +194,12 @@ export class KeyRateLimits {
     }
 
     const { windows } = this.#ratedGroupOf(group);
-    for (const { key, recentDeliveries } of group.leaseHandover.keyWindows) {
-      const window = windows.windowOf(key!);
-      window.restore(recentDeliveries!, Math.ceil(now));
+    for (const { key, pairs } of decodeKeyWindows(group.leaseHandover.keyWindows)) {
+      const window = windows.windowOf(key);
+      window.restore(pairs, Math.ceil(now));
       const isUsed = window.allowance(windows.rate, now) < windows.rate.count;
-      if (isUsed && windows.set(key!, window, now)) {
-        group.index?.order.suspend(key!);
+      if (isUsed && windows.set(key, window, now)) {
+        group.index?.order.suspend(key);
       }
     }
     this.#keyCount += windows.count;

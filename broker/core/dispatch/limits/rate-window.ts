@@ -32,9 +32,15 @@ export class RateWindow {
     return Math.max(0, count - sumOf(slots, (slot) => slot.count));
   }
 
-  /** When the oldest deliveries leave the window. It must not be empty. */
-  opensAt({ periodMs }: Rate): number {
-    return this.slots[0]!.at + periodMs;
+  /** When the rate allows the next delivery. It must allow none now. */
+  opensAt({ count, periodMs }: Rate): number {
+    // After a rate was lowered, more than the oldest slot must leave the window.
+    let newer = 0;
+    const last = this.slots.findLast((slot) => {
+      newer += slot.count;
+      return newer >= count;
+    });
+    return last!.at + periodMs;
   }
 
   add({ periodMs }: Rate, count: number, now: number): void {

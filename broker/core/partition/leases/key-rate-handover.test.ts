@@ -1,5 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { decodeKeyWindows } from '../../dispatch/limits/key-window-codec.ts';
 import { ratedQueue, sendKeys, sendToMany, takeAll, takeKeys } from '../test/key-rate-rig.ts';
 import type { OneQueueLeader } from '../test/one-queue-leader.ts';
 import { ack, hour, minute } from '../test/postpone-rig.ts';
@@ -53,7 +54,7 @@ test('the windows leave the state when a leader serves, or when the hand-over is
   const leader = halfUsed();
   const stored = () => leader.group.leaseHandover.keyWindows.length;
   leader.ask({ type: 'handOver' });
-  assert.is(stored(), 2);
+  assert.is(stored(), 1);
   leader.pass(10_000);
   assert.is(stored(), 0);
 
@@ -76,7 +77,9 @@ test('a hand-over writes the windows in slices', () => {
   takeAll(leader);
   sendToMany(leader, 1_200);
   handOver(leader);
-  const slices = leader.log.flatMap(({ leases }) => leases?.keyWindows?.length || []);
+  const slices = leader.log.flatMap(({ leases }) =>
+    leases?.keyWindows?.length ? [...decodeKeyWindows([leases.keyWindows])].length : [],
+  );
   assert.equal([slices, takeKeys(leader)], [[1_000, 200], '']);
 });
 
@@ -87,9 +90,10 @@ test('a hand-over that cannot pass all keys passes the most recently used', () =
     takeAll(leader);
     leader.pass(1_000);
   }
-  const passed = leader.partition.rateLimits.keys.encode(2, leader.now).get(1)!;
-  const counts = passed.map(({ recentDeliveries }) => recentDeliveries!.filter((_, at) => at % 2));
-  assert.equal(counts, [[3], [1, 3]]);
+  const [slice] = leader.partition.rateLimits.keys.encode(2, 10);
+  const passed = [...decodeKeyWindows([slice!.keyWindows])];
+  const counts = passed.map(({ pairs }) => pairs.filter((_, at) => at % 2).join('+'));
+  assert.equal(counts.sort(), ['1+3', '3']);
 });
 
 test.run();

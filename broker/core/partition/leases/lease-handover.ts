@@ -105,14 +105,14 @@ export class LeaseHandover extends LeaderPart {
   /** Logs the windows of the most recently used keys, after the leases of the same hand-over. */
   #appendKeyWindows(withLeases: ReadonlySet<number>): void {
     const { leader } = this;
-    const newest = leader.rateLimits.keys.encode(limits.handedOverKeysMax, leader.now);
-    for (const [group, windows] of newest) {
-      for (let start = 0; start < windows.length && leader.liveGroup(group); start += sliceMax) {
-        const keyWindows = windows.slice(start, start + sliceMax);
-        const isFirst = start === 0 && !withLeases.has(group);
-        leader.append({ leases: { group, keyWindows, isFirst } });
+    const begun = new Set(withLeases);
+    for (const slice of leader.rateLimits.keys.encode(limits.handedOverKeysMax, sliceMax)) {
+      const { group } = slice;
+      if (leader.liveGroup(group)) {
+        leader.append({ leases: { ...slice, isFirst: !begun.has(group) } });
+        begun.add(group);
+        this.#left.add(group);
       }
-      this.#left.add(group);
     }
   }
 

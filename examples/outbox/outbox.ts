@@ -33,6 +33,8 @@ interface Row {
 type Value = string | number;
 
 interface Database {
+  /** The beginning of the statement that deletes rows by their positions. */
+  readonly deleteRows: string;
   /** Runs a statement with a `?` for each value. The rows have their JSON as text. */
   run(sql: string, values: Value[]): Promise<Row[]>;
   end(): Promise<void>;
@@ -88,7 +90,8 @@ async function relay(rows: readonly Row[]): Promise<number> {
   const stored = rows.filter((_, index) => results[index]!.status === 'fulfilled');
   if (stored.length > 0) {
     const positions = stored.map((row) => row.position);
-    await query(`DELETE FROM outbox WHERE position IN (${positions.map(() => '?')})`, positions);
+    const placeholders = positions.map(() => '?').join();
+    await query(`${database.deleteRows} WHERE position IN (${placeholders})`, positions);
   }
 
   const waiting: ChasquiError[] = [];
@@ -161,6 +164,7 @@ async function openPostgres(): Promise<Database> {
   pool.on('error', ({ message }) => console.log(`the database has disconnected: ${message}`));
 
   return {
+    deleteRows: 'DELETE FROM outbox',
     async run(sql, values) {
       let count = 0;
       const numbered = sql.replaceAll('?', () => `$${++count}`);
@@ -175,6 +179,8 @@ async function openMysql(): Promise<Database> {
   const pool = createPool({ uri: url, connectTimeout: timeoutMs, jsonStrings: true });
 
   return {
+    // A scan of the table would wait for each open transaction that has inserted a row.
+    deleteRows: 'DELETE outbox FROM outbox FORCE INDEX (PRIMARY)',
     async run(sql, values) {
       const connection = await pool.getConnection();
       try {

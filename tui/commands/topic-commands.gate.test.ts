@@ -40,6 +40,7 @@ test('a topic is created, listed, shown, changed and deleted', () =>
       retentionMs: 3_600_000,
       retentionBytes: 100_000,
       ttlMs: 300_000,
+      dedupWindowMs: 300_000,
       private: true,
     });
     assert.equal([created.created, created.partitions.length], [true, 3]);

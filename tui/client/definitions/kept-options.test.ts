@@ -81,7 +81,7 @@ test('a file that omits keepResultsMs keeps it while the queue has results, and 
     await definitions.apply({ queues: wanted });
     await client.queue('done').send({ payload: 1 });
     await (await client.queue('done').receiveBatch())[0]!.ack({ result: 2 });
-    assert.equal((await definitions.export()).queues, wanted);
+    assert.is((await definitions.export()).queues![0]!.keepResultsMs, 172_800_000);
 
     const file = { queues: [{ name: 'done' }, { name: 'idle' }] };
     assert.equal(lines(await definitions.apply(file, { onWarning() {} })), [

@@ -380,4 +380,22 @@ export const featureMutants: readonly Mutant[] = [
     replace: '',
     killer: { test: 'unique-jobs.test' },
   },
+  {
+    name: 'results: removing keepResultsMs needs no consent',
+    find: '(options.keepResultsMs ?? historyMs) <',
+    replace: '(options.keepResultsMs ?? Infinity) <',
+    killer: { test: 'router/option-changes.test' },
+  },
+  {
+    name: 'results: they fill a quota without keepResultsMs',
+    find: 'if (definition?.keepResultsMs !== undefined) {',
+    replace: 'if (definition !== undefined) {',
+    killer: { test: 'quotas/user-quotas.test' },
+  },
+  {
+    name: 'results: why still warns after its advice was followed',
+    find: ' && keptMs < keepResultsMs',
+    replace: ' && keptMs < keepResultsMs * 2',
+    killer: { test: 'diagnosis/results-cut-symptom.test' },
+  },
 ];

@@ -82,6 +82,8 @@ export interface Profile {
         | 'deadMax'
         | 'leasedMax'
         | 'sliceMax'
+        | 'queueResultsMax'
+        | 'partitionResultsMax'
         | 'inboxMessagesMax'
         | 'connectedInboxMessagesMax',
         number

@@ -30,6 +30,8 @@ interface Stored {
   readonly dedupUntil: number;
   /** The message itself, in a queue with unique ids. */
   readonly holder?: NaiveMessage;
+  /** Whether the job's ack has kept its id. The model of jobs checks when that ends. */
+  readonly hasKeptId?: boolean | undefined;
 }
 
 /**
@@ -166,7 +168,7 @@ export class SendLedger {
     }
     const isSameStream = stored.target.split('/')[0] === target.split('/')[0];
     const isHeld = stored.holder
-      ? (stored.holder.ackSeenAt ?? startedAt) >= startedAt
+      ? stored.hasKeptId === true || (stored.holder.ackSeenAt ?? startedAt) >= startedAt
       : stored.dedupUntil > at - this.skewMs;
     return isSameStream && stored.dedupId === dedupId && isHeld && !replace;
   }
@@ -195,6 +197,7 @@ export class SendLedger {
       dedupId,
       dedupUntil: publishedAt + found.queue.mostWindow,
       ...(found.message.unique && { holder: found.message }),
+      hasKeptId: model!.results.all.get(offset)?.hasKeptId,
     };
   }
 

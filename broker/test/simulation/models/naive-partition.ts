@@ -27,10 +27,17 @@ import {
   refusesAbove,
   sizeOf,
 } from './naive-queue.ts';
+import { NaiveResults } from './naive-results.ts';
 import { NaiveSchedules } from './naive-schedules.ts';
 import { applySought, beginSeek } from './naive-seek.ts';
 import { type NaivePublished, type NaiveTopic, NaiveTopics } from './naive-topics.ts';
-import { isBehind, meetHolders, recordReplaced, regainId } from './naive-unique-ids.ts';
+import {
+  isBehind,
+  isOnlyHolder,
+  meetHolders,
+  recordReplaced,
+  regainId,
+} from './naive-unique-ids.ts';
 import { must } from './naive-violation.ts';
 
 type Settled = NonNullable<IEntry['settled']>;
@@ -50,6 +57,7 @@ export class NaivePartition {
   readonly queues = new Map<number, NaiveQueue>();
   readonly inboxes = new NaiveInboxes();
   readonly schedules = new NaiveSchedules();
+  readonly results = new NaiveResults();
   readonly #sequences = new Set<string>();
   readonly #byOffset = new Map<
     number,
@@ -123,6 +131,8 @@ export class NaivePartition {
     const { settled, returned, due, redriven, purged } = entry;
     if (settled) {
       this.#settle(settled, Math.min(entry.timestamp ?? 0, this.#trueTime));
+    } else if (entry.resultsDropped) {
+      this.results.drop(entry.resultsDropped, Math.min(entry.timestamp ?? 0, this.#trueTime));
     } else if (returned) {
       this.#giveBack(returned);
     } else if (due) {
@@ -204,6 +214,7 @@ export class NaivePartition {
     const { groupDefined, groupSealed, groupRemoved, trimmed, leases, epochStart } = entry;
     if (groupDefined) {
       this.#define(this.#end - 1, groupDefined);
+      this.results.define(groupDefined);
     } else if (groupSealed) {
       this.#seal(groupSealed);
     } else if (leases) {
@@ -212,6 +223,7 @@ export class NaivePartition {
       this.#adopt();
     } else if (groupRemoved) {
       this.#remove(groupRemoved.id ?? 0);
+      this.results.remove(groupRemoved.id ?? 0);
     } else if (trimmed) {
       this.#trim(trimmed.below ?? 0);
     } else if (entry.dedupRule) {
@@ -315,6 +327,7 @@ export class NaivePartition {
     });
     if (queue.hasUniqueIds) {
       accepted.unique = unique;
+      this.results.takeId(queue.id, accepted);
     }
     this.#byOffset.set(offset, { queue, message: accepted });
   }
@@ -396,6 +409,10 @@ export class NaivePartition {
       !all.some((one) => outcome === Outcome.ACKED && isBlocked(queue, one)),
       `${queue.name} acks a blocked message`,
     );
+    if (outcome === Outcome.ACKED) {
+      const position = { ackOffset: this.#end - 1, ackedAt: now };
+      this.results.ack(position, settled, all, (one) => isOnlyHolder(queue, one));
+    }
     if (outcome === Outcome.DEAD) {
       this.#bury(queue, settled, all, now);
     } else {
@@ -548,6 +565,7 @@ export class NaivePartition {
     }
     for (const job of redriven.jobs ?? []) {
       regainId(queue, find(queue, job.offset ?? 0), job.dedupId ?? '');
+      this.results.takeId(queue.id, find(queue, job.offset ?? 0), true);
     }
   }
 

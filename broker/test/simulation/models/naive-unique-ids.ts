@@ -29,6 +29,12 @@ export function isBehind(queue: NaiveQueue, message: NaiveMessage): boolean {
   return holdersOf(queue, message.dedupId).indexOf(message) > 0;
 }
 
+/** Whether a live message holds its id, and no other one does. */
+export function isOnlyHolder(queue: NaiveQueue, message: NaiveMessage): boolean {
+  const holders = holdersOf(queue, message.dedupId);
+  return holders.length === 1 && holders[0] === message;
+}
+
 /** Checks that each message which is dropped for its replacement has one. */
 export function recordReplaced(
   queue: NaiveQueue,

@@ -38,26 +38,15 @@ export async function runResults(cluster: boolean, seeds: number): Promise<Set<s
 
     const { anomalies } = await simulation.run();
     assert.equal(anomalies, [], `seed ${seed}`);
-    checkModels(simulation, `seed ${seed}`, seen);
+
+    for (const { results } of simulation.models.values()) {
+      // The log does not have the history's age, so the model could not check it.
+      const isEarly = results.leastDefaultAgeMs < simulation.profile.historyMs;
+      assert.not(isEarly, `seed ${seed}: a result expires before the history's age`);
+      if (results.takers.size > 0) {
+        seen.set('replaced kept id', results.takers.size);
+      }
+    }
   }
   return new Set(seen.keys());
-}
-
-/** Checks the rules that need more than the log knows. */
-function checkModels(
-  { models, ledger, profile }: Simulation,
-  seed: string,
-  seen: Map<string, number>,
-) {
-  for (const [partition, { results }] of models) {
-    assert.ok(results.leastDefaultAgeMs >= profile.historyMs, `${seed}: a result expires early`);
-
-    const takers = new Set(Array.from(results.takers, (offset) => `${partition}-${offset}`));
-    for (const [text, { id, replace }] of ledger.sends) {
-      assert.ok(replace || !takers.has(id ?? ''), `${seed}: ${text} runs although its id is kept`);
-    }
-    if (takers.size > 0) {
-      seen.set('replaced kept id', takers.size);
-    }
-  }
 }

@@ -32,6 +32,8 @@ interface Stored {
   readonly holder?: NaiveMessage;
   /** Whether the job's ack has kept its id. The model of jobs checks when that ends. */
   readonly hasKeptId?: boolean | undefined;
+  /** Whether an acked job was keeping the message's id when it was stored. */
+  readonly tookKeptId?: boolean;
 }
 
 /**
@@ -109,6 +111,8 @@ export class SendLedger {
       this.report('lost', `${text} was confirmed as ${id}, which is ${stored.payload}`);
     } else if (stored.target !== send.target) {
       this.report('lost', `${text} for ${send.target} is in ${stored.target}`);
+    } else if (stored.tookKeptId && !send.replace) {
+      this.report('doubled', `${text} is stored as ${id}, although an acked job keeps its id`);
     }
   }
 
@@ -198,6 +202,7 @@ export class SendLedger {
       dedupUntil: publishedAt + found.queue.mostWindow,
       ...(found.message.unique && { holder: found.message }),
       hasKeptId: model!.results.all.get(offset)?.hasKeptId,
+      tookKeptId: model!.results.takers.has(offset),
     };
   }
 

@@ -3,8 +3,8 @@ import type { Anomaly } from './anomaly.ts';
 
 /**
  * Checks that each result is the lease token of the ack that counted, and that it never changes.
- * `result_gone` is a correct response, because a node that got its replica from a snapshot has no
- * history.
+ * `result_gone` is a correct response, because a low disk cuts results, and a node below feature
+ * level 12 keeps them only with its history.
  */
 export function* checkResults({ ends, settlements }: History): Generator<Anomaly> {
   const acks = Map.groupBy(

@@ -161,7 +161,7 @@ export const layers: readonly Layer[] = [
       'broker/listeners/audited-fields.ts',
       'broker/listeners/zero-copy-payloads.ts',
     ],
-    ours: [],
+    ours: ['proto/limits.ts'],
     packages: [],
     node: false,
   },

@@ -1,10 +1,11 @@
 import type { Feature, FeatureResult } from './features/feature.ts';
+import { severalFilters } from './features/filters.ts';
 import { ratePerKey } from './features/rate-per-key.ts';
 import { keptResults } from './features/results.ts';
 import type { Benchmark, BenchResult, Scale } from './harness/benchmark.ts';
 import { short, whole } from './harness/report.ts';
 
-const measuredFeatures: readonly Feature[] = [ratePerKey, keptResults];
+const measuredFeatures: readonly Feature[] = [severalFilters, ratePerKey, keptResults];
 
 const headings = ['', 'size', 'without', 'with', 'with : without', 'whole : tenth'];
 

@@ -52,7 +52,7 @@ export async function keepSending(
  * it fetches the next.
  */
 export async function drain(
-  client: Chasqui,
+  client: Pick<Chasqui['subscriptions'], 'messages'>,
   queue: string,
   messages: number,
   count = consumers,

@@ -3,6 +3,7 @@ import { clockMutants } from './clock-mutants.ts';
 import { deletionMutants } from './deletion-mutants.ts';
 import { diagnosisMutants } from './diagnosis-mutants.ts';
 import { featureMutants } from './feature-mutants.ts';
+import { filterMutants } from './filter-mutants.ts';
 import { keyRateMutants } from './key-rate-mutants.ts';
 import { logRollbackMutants } from './log-rollback-mutants.ts';
 import type { Mutant } from './mutant.ts';
@@ -293,6 +294,7 @@ export const mutants: readonly Mutant[] = [
   ...placementMutants,
   ...postponingMutants,
   ...keyRateMutants,
+  ...filterMutants,
   ...clockMutants,
   ...deletionMutants,
   ...replacementMutants,

@@ -15,14 +15,15 @@ export function withFilterChanges(drawn: Profile): Profile {
 
   const administrators = topics.administrators.map((one) => ({
     ...one,
-    maxDelayMs: Math.min(one.maxDelayMs, 300),
-    chores: { ...one.chores, changeFilters: 8, seek: random.between(2, 8) },
+    maxDelayMs: 100,
+    chores: { ...one.chores, removeTopic: 0, changeFilters: 12, seek: random.between(4, 12) },
   }));
+  const slowly = { maxDelayMs: 2_000, batchMax: 1 };
   return {
     ...drawn,
     storage: { ...drawn.storage, readRows: topics.readRows },
-    producers: drawn.producers.slice(0, 1),
-    consumers: drawn.consumers.slice(0, 1),
-    topics: { ...topics, administrators },
+    producers: drawn.producers.slice(0, 1).map((one) => ({ ...one, habits: slowly })),
+    consumers: drawn.consumers.slice(0, 1).map((one) => ({ ...one, ...slowly })),
+    topics: { ...topics, topics: topics.topics.slice(0, 1), administrators },
   };
 }

@@ -208,9 +208,12 @@ export class TopicAdministrator implements Participant {
     return this.#filterFrom(first);
   }
 
-  /** Draws up to four filters of a topic. They often overlap. */
+  /** Draws up to three filters of a topic. They often overlap. */
   #filtersIn(topic: string): string[] {
-    return Array.from({ length: this.#random.between(1, 4) }, () => this.#filterFrom(topic));
+    const random = this.#random;
+    return Array.from({ length: random.between(1, 3) }, () =>
+      random.chance(0.7) ? `${topic}/${random.pick(levels)}/#` : this.#filterFrom(topic),
+    );
   }
 
   #filterFrom(first: string): string {

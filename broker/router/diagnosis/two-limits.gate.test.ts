@@ -36,7 +36,7 @@ const limits: Record<
     lift: (_, rig) => update(rig, { rate: '100/s' }),
   },
   ratePerKey: {
-    tight: [{ options: { ratePerKey: '1/s', fairBy: 'key' }, keys: 2 }],
+    tight: [{ options: { ratePerKey: '1/2s', fairBy: 'key' }, keys: 4 }],
     loose: { options: { ratePerKey: '6/s', fairBy: 'key' } },
     lift: (_, rig) => update(rig, { ratePerKey: '100/s' }),
   },

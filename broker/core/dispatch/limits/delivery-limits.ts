@@ -184,17 +184,20 @@ export function keysOverRate(limited: GroupWithLeases, context: LimitContext): K
     return [];
   }
 
-  // An ordered key is not in the lane while its first message is leased.
   const { index } = group;
   const lane = index.order.main;
-  const running = takeFirst(leases.keys(), countedKeysMax).map((offset) => index.get(offset)?.key);
-  const keys = new Set([...takeFirst(lane.keys(), countedKeysMax), ...running]);
-  const readyOf = (key: number) =>
-    readyOfKey(group, key) + (group.definition.ordered === 'key' ? lane.countOfKey(key) : 0);
+  const isOrdered = group.definition.ordered === 'key';
+  const readyOf = (key: number) => readyOfKey(group, key) + (isOrdered ? lane.countOfKey(key) : 0);
 
-  return [...keys]
-    .filter((key) => key !== undefined)
-    .filter((key) => rateLimits.keys.isLimiting(group, key, now) && !isHeld(limited, context, key))
+  // An ordered key is not in the lane while its first message is leased.
+  const running = isOrdered ? takeFirst(leases.values(), countedKeysMax) : [];
+  const busySince = new Map(
+    running.map(({ offset, grantedAt = 0 }) => [index.get(offset)?.key ?? 0, grantedAt]),
+  );
+
+  return [...new Set([...takeFirst(lane.keys(), countedKeysMax), ...busySince.keys()])]
+    .filter((key) => rateLimits.keys.isLimiting(group, key, now, busySince.get(key)))
+    .filter((key) => !isHeld(limited, context, key))
     .map((key) => ({ key, excess: readyOf(key) - rateLimits.keys.allowance(group, key, now) }))
     .filter(({ excess }) => excess > 0);
 }

@@ -152,6 +152,14 @@ test('an ordered key keeps its order under its rate, and the rate is named as it
   assert.equal(offsets, [1, 2]);
 });
 
+test('the order is named as the limit of a key whose job outlasts the period', () => {
+  const leader = ratedQueue('1/s', { ordered: 'key' });
+  sendKeys(leader, 'aaaaa');
+  leader.receive(9);
+  leader.pass(2_000);
+  assert.is(limitsOf(leader).limit, 'keyOrder');
+});
+
 test('the rate is named as the limit of more ordered keys than are counted', () => {
   const leader = ratedQueue('1/h', { ordered: 'key' });
   for (let round = 0; round < 5; round++) {

@@ -139,12 +139,16 @@ export class KeyRateLimits {
     this.#sweepAt = Math.max(next, steadyNow + (left > 0 ? sweepMs : 1));
   }
 
-  /** Whether a key is exhausted, or was so a moment ago. */
-  isLimiting(group: DeliveryGroup, key: number, now: number): boolean {
+  /**
+   * Whether a key is exhausted, or was so a moment ago. A key that has waited for its own job since
+   * `busySince` would not have gained from an earlier opening.
+   */
+  isLimiting(group: DeliveryGroup, key: number, now: number, busySince = never): boolean {
     const openedAt = this.#groups.get(group.id)?.windows.opensAt(key) ?? 0;
     const openMs = this.#steady(now) - openedAt;
     const hasJustOpened = openedAt > 0 && openMs >= 0 && openMs < reopenedMs;
-    return hasJustOpened || this.allowance(group, key, now) === 0;
+    const hasWaited = hasJustOpened && this.#steady(busySince) >= openedAt;
+    return hasWaited || this.allowance(group, key, now) === 0;
   }
 
   /** The time until an exhausted key may get its next message. Undefined for an open key. */

@@ -16,7 +16,7 @@ import {
   PurgeScope,
 } from '../../../proto/log/protobuf-types.ts';
 import { assert, fail } from '../assert.ts';
-import { KeptIds, keptIdsCutOf } from '../dedup/acked-ids.ts';
+import { KeptIds } from '../dedup/acked-ids.ts';
 import { DedupTable, type KnownId } from '../dedup/dedup-table.ts';
 import { PackedDedupIds } from '../dedup/packed-dedup-ids.ts';
 import { SenderTables } from '../dedup/sender-tables.ts';
@@ -33,6 +33,7 @@ import {
   forgetAckedId,
   freeKeptIds,
   keepsJobs,
+  trimKeptIds,
 } from '../results/apply-result-entries.ts';
 import { KeptResults } from '../results/kept-results.ts';
 import { scheduleOf } from '../schedules/schedule-record.ts';
@@ -40,6 +41,7 @@ import { ScheduleTable } from '../schedules/schedule-table.ts';
 import { SubscriptionRoutes } from '../topics/subscription-routes.ts';
 import { extensionOf, type WindowExtension } from '../topics/topic-dedup-window.ts';
 import { decodeTopicDefinition, TopicStream } from '../topics/topic-stream.ts';
+import { applyTopicTrim } from './apply-topic-trim.ts';
 import { encodePart, hashParts, restoreTablePart } from './checkpoint/checkpoint-part-codec.ts';
 import { decodeGroupState } from './checkpoint/group-state-codec.ts';
 import { isStateTablePart, StateTableBlocks } from './checkpoint/state-table-blocks.ts';
@@ -167,7 +169,7 @@ export class DataPartitionState implements StateMachine {
     } else if (entry.topicRemoved) {
       this.#remove(entry.topicRemoved);
     } else if (entry.topicTrimmed) {
-      this.#trimTopic(entry.topicTrimmed, entry.timestamp ?? 0);
+      applyTopicTrim(this, entry.topicTrimmed, entry.timestamp ?? 0);
     } else if (entry.trimmed) {
       this.#trim(entry.trimmed, entry.timestamp ?? 0);
     } else if (entry.resultsDropped) {
@@ -670,25 +672,6 @@ export class DataPartitionState implements StateMachine {
     this.#dirty.add(definition.id);
   }
 
-  #trimTopic(trimmed: NonNullable<IEntry['topicTrimmed']>, timestamp: number): void {
-    const id = trimmed.topic ?? 0;
-    const below = trimmed.below ?? 0;
-    const topic = this.topics.get(id);
-    assert(topic !== undefined, `topic ${id} is trimmed, which this partition does not have`);
-    this.garbage.sharedRangeEnded(topic.trimmed, below);
-    topic.trim(below);
-
-    if (trimmed.clearsRetained) {
-      this.retained.clear(id);
-    } else {
-      this.retained.expire(id, timestamp);
-    }
-    if (trimmed.by) {
-      this.incidents.eraseOfTopic(topic.definition.name);
-    }
-    this.#dirty.add(id);
-  }
-
   /**
    * Removes a queue, subscription, topic or schedule from the partition's state. They share one id
    * space.
@@ -730,10 +713,7 @@ export class DataPartitionState implements StateMachine {
     assert(below >= this.trimmed, `history trimmed below ${below} after ${this.trimmed}`);
     this.trimmed = below;
 
-    for (const queue of trimmed.early ? this.keptIds.queuesCutBy(below) : []) {
-      this.#group(queue).keptIdsCut = keptIdsCutOf({ ...trimmed.early, at });
-    }
-    this.keptIds.trim(below);
+    trimKeptIds(this, trimmed, at);
     for (const { id } of this.#subscriptions.trim(below)) {
       this.#dirty.add(id);
     }

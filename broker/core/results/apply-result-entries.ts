@@ -1,9 +1,22 @@
-import { type IResultsDropped, type ISettled, Outcome } from '../../../proto/log/protobuf-types.ts';
-import type { DataPartitionState } from '../groups/data-partition-state.ts';
+import {
+  type IResultsDropped,
+  type ISettled,
+  type ITrimmed,
+  Outcome,
+} from '../../../proto/log/protobuf-types.ts';
+import { type KeptIds, keptIdsCutOf } from '../dedup/acked-ids.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
+import type { KeptResults } from './kept-results.ts';
 import { type ResultLimit, withResultsCut } from './result-cuts.ts';
 
-type State = Pick<DataPartitionState, 'groups' | 'keptIds' | 'results' | 'trimmed' | 'markDirty'>;
+/** The members of a partition's state that these entries read or change. */
+interface State {
+  readonly groups: ReadonlyMap<number, DeliveryGroup>;
+  readonly keptIds: KeptIds;
+  readonly results: KeptResults;
+  readonly trimmed: number;
+  markDirty(parts: Iterable<number>): void;
+}
 
 /** Whether an entry is an ack that leaves results or ids behind. */
 export function keepsJobs({ definition }: DeliveryGroup, { kept, outcome }: ISettled): boolean {
@@ -62,4 +75,14 @@ export function freeKeptIds(state: State, queue: DeliveryGroup, offset: number):
   if (state.results.queues.has(queue.id)) {
     queue.keptIdsFrom = offset;
   }
+}
+
+/** Ends the ids from below feature level 12 whose acks have left the history. */
+export function trimKeptIds(state: State, { early }: ITrimmed, at: number): void {
+  const { keptIds, groups, trimmed } = state;
+  for (const queue of early ? keptIds.queuesCutBy(trimmed) : []) {
+    groups.get(queue)!.keptIdsCut = keptIdsCutOf({ ...early, at });
+    state.markDirty([queue]);
+  }
+  keptIds.trim(trimmed);
 }

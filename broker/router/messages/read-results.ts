@@ -30,9 +30,8 @@ function resultGone({ shortHistoryMs }: EndReport) {
     return { code: 'result_gone' } as const;
   }
   const detail =
-    "A result lasts as long as its queue's option keepResultsMs says. The outcome of a job without one lasts as long as the history, " +
-    `which was trimmed early, and goes back only ${Math.floor(shortHistoryMs / 1_000)} s. ` +
-    'If the disk has room, an admin can keep more outcomes: chasqui cluster settings --history-bytes SIZE.';
+    `A job without a result is known only as long as the history, which was trimmed early, and goes back only ${Math.floor(shortHistoryMs / 1_000)} s. ` +
+    'For such jobs, an admin can keep more if the disk has room: chasqui cluster settings --history-bytes SIZE.';
   return { code: 'result_gone', detail } as const;
 }
 

@@ -11,6 +11,7 @@ import { noticeMutants } from './notice-mutants.ts';
 import { placementMutants } from './placement-mutants.ts';
 import { postponingMutants } from './postponing-mutants.ts';
 import { replacementMutants } from './replacement-mutants.ts';
+import { resultMutants } from './result-mutants.ts';
 
 /**
  * The bugs that `npm run mutants` injects. They show that the checks behind the broker's guarantees
@@ -298,6 +299,7 @@ export const mutants: readonly Mutant[] = [
   ...clockMutants,
   ...deletionMutants,
   ...replacementMutants,
+  ...resultMutants,
   ...catchUpMutants,
   ...noticeMutants,
 ];

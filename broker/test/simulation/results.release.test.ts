@@ -13,9 +13,8 @@ const expected = [
   'result',
   'result from before the history',
   'result_gone',
-  'result_gone for partitionResults',
-  'result_gone for queueResults',
-  'result_gone for time',
+  'result_gone after its time',
+  'result_gone at a limit',
 ];
 
 for (const cluster of [false, true]) {

@@ -119,7 +119,8 @@ export class ResultWaiter {
     const kept = this.#keptResult(asked);
     if (kept !== undefined) {
       const isDropped = kept.droppedFor !== undefined;
-      return [`${code} for ${kept.droppedFor}`, code === 'result_gone' && isDropped];
+      const cause = kept.droppedFor === 'time' ? 'after its time' : 'at a limit';
+      return [`${code} ${cause}`, code === 'result_gone' && isDropped];
     }
 
     const isLive = ['waiting', 'scheduled'].includes(asked.message.state);

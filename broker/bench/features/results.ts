@@ -12,6 +12,8 @@ const result = { status: 'done', url: 'https://files.example/thumbnails/01234567
 
 /** The number of old jobs whose ends are read. They are spread evenly over all jobs. */
 const readsMax = 500;
+/** The reads stop after this time, because each one without a result searches the history. */
+const readSeconds = 2;
 
 /** Sends, receives and acks the jobs. The latency is that of an ack call. */
 async function runJobs(client: Chasqui, jobs: number, hasResults: boolean, sampledIds: string[]) {
@@ -86,9 +88,10 @@ async function expireResults(client: Chasqui, jobs: number): Promise<WorkResult>
 }
 
 async function measureJobs(jobs: number, scale: Scale, hasResults: boolean) {
-  await using broker = await startBroker(scale);
+  await using broker = await startBroker(scale, [{ logLevel: 'error' }]);
   const { client, durability } = broker;
   const title = `${jobs} jobs ${hasResults ? 'with' : 'without'} results`;
+  scale.logProgress(title);
   await client.queues.update(queue, { keepResultsMs: 86_400_000 });
   await runJobs(client, Math.min(jobs, scale.warmUp), false, []);
 
@@ -97,7 +100,11 @@ async function measureJobs(jobs: number, scale: Scale, hasResults: boolean) {
   const work = await measure(broker, title, () => runJobs(client, jobs, hasResults, ids));
   const memory = (await memoryOf(broker)) - memoryBefore;
   const read = (index: number) => readEnd(client, ids[index]!, hasResults);
-  const reads = await keepSending(read, { inFlight: 1, messages: ids.length });
+  const reads = await keepSending(read, {
+    inFlight: 1,
+    messages: ids.length,
+    seconds: readSeconds,
+  });
   const restartMs = await timeRestart(broker, () => read(0));
   const expiry = await measure(broker, `${title}, expiry`, () => expireResults(client, jobs));
 

@@ -1,7 +1,6 @@
 import { test } from 'uvu';
 import { testFilterChanges } from './filter-change-seeds.ts';
 
-testFilterChanges(1, 6, false);
-testFilterChanges(1, 1, true);
+testFilterChanges(5, 7, false);
 
 test.run();

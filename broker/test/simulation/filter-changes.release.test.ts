@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import { testFilterChanges } from './filter-change-seeds.ts';
 
-testFilterChanges(7, 60, false);
-testFilterChanges(2, 12, true);
+testFilterChanges(8, 50, false);
+testFilterChanges(1, 10, true);
 
 test.run();

@@ -25,7 +25,7 @@ export const resultMutants: readonly Mutant[] = [
   {
     name: 'results: a full partition cuts the queue with the fewest',
     find: '(b[measure] > a[measure] ? b : a)',
-    replace: '(b[measure] > 0 && b[measure] < a[measure] ? b : a)',
+    replace: '(a[measure] === 0 || (b[measure] > 0 && b[measure] < a[measure]) ? b : a)',
     killer: ofRules,
   },
 ];

@@ -120,7 +120,9 @@ export class ResultWaiter {
     if (kept !== undefined) {
       const isDropped = kept.droppedFor !== undefined;
       const cause = kept.droppedFor === 'time' ? 'after its time' : 'at a limit';
-      return [`${code} ${cause}`, code === 'result_gone' && isDropped];
+      return isDropped
+        ? [`${code} ${cause}`, code === 'result_gone']
+        : [`${code} too early`, false];
     }
 
     const isLive = ['waiting', 'scheduled'].includes(asked.message.state);

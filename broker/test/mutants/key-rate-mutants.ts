@@ -5,7 +5,7 @@ export const keyRateMutants: readonly Mutant[] = [
     name: 'rate per key: a batch of one key counts as one delivery',
     find: 'window.add(windows.rate, length, at);',
     replace: 'window.add(windows.rate, Math.min(1, length), at);',
-    killer: { test: 'job-states.test' },
+    killer: { test: 'key-rate-limits.test' },
   },
   {
     name: 'rate per key: a key that opens wakes no consumer',

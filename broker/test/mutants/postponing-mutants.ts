@@ -52,8 +52,8 @@ export const postponingMutants: readonly Mutant[] = [
   },
   {
     name: 'postponing: the release rate ignores the keys',
-    find: 'longestLine(group, expiring) * runMs',
-    replace: '0',
+    find: 'longestKeyMs(leader, group, expiring, runMs);',
+    replace: '0;',
     killer: { test: 'rule-twin.gate' },
   },
   {

@@ -13,7 +13,14 @@ import {
   takeKeys,
 } from '../../partition/test/key-rate-rig.ts';
 import type { OneQueueLeader } from '../../partition/test/one-queue-leader.ts';
-import { ack, flood, hour, minute, postpone } from '../../partition/test/postpone-rig.ts';
+import {
+  ack,
+  flood,
+  hour,
+  minute,
+  postpone,
+  runWorkers,
+} from '../../partition/test/postpone-rig.ts';
 
 const limitsOf = ({ partition, group, now }: OneQueueLeader) => partition.limitsOf(group, now);
 const keyRatesOf = ({ partition }: OneQueueLeader) => partition.rateLimits.keys;
@@ -44,7 +51,7 @@ test('the window of a key slides', () => {
   assert.is(takeKeys(leader), 'a');
 });
 
-test('no period has more deliveries than the rate, and a key waits at most a ninth longer', () => {
+test('no period has more deliveries than the rate, and a key waits at most a ninth longer', async () => {
   const step = fc.record({
     ms: fc.integer({ min: 0, max: 1_500 }),
     max: fc.integer({ min: 1, max: 4 }),
@@ -63,7 +70,7 @@ test('no period has more deliveries than the rate, and a key waits at most a nin
       assert.ok(grants.length === max || within(10_000) >= count);
     }
   });
-  fc.assert(property, { numRuns: 20 });
+  await fc.assert(property, { numRuns: 20 });
 });
 
 test('a retry counts as a delivery', () => {
@@ -221,6 +228,14 @@ test('postponed and ready messages of a key share its rate', () => {
   const received = longPoll(leader, 2 * minute);
   leader.pass(minute + 100);
   assert.is(received(), 'aa');
+});
+
+test('a postponed flood is freed early enough for the rate of its key, so none expires', () => {
+  const leader = ratedQueue('2/10s', { ttlMs: 100_000 });
+  sendKeys(leader, 'a'.repeat(14), flood);
+  postpone(leader, { rate: '1/h' });
+  runWorkers(leader, { forMs: 100_000 });
+  assert.equal([leader.group.acked, leader.group.expired], [14, 0]);
 });
 
 test('a changed rate applies to the deliveries so far, and wakes a waiting receive', () => {

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import * as assert from 'uvu/assert';
 import {
   hastyMysql,
-  type MysqlRig,
+  MysqlRig,
   mariadbPackages,
   mysqlPackages,
   withMariadb,
@@ -67,6 +67,11 @@ const releasedSchema = `CREATE TABLE outbox (
   id uuid NOT NULL DEFAULT gen_random_uuid(),
   queue text NOT NULL, payload json NOT NULL, key text, headers json, refused text)`;
 
+const urlOf = (server: Server, database: string) =>
+  server instanceof MysqlRig
+    ? server.socketUrl(database).replace('?socket=', '?socketPath=')
+    : server.url(database);
+
 const numbers = (count: number) => Array.from({ length: count }, (_, n) => n + 1);
 
 /** Creates the table, and a queue and a topic `orders`, to which the relay may only publish. */
@@ -88,7 +93,7 @@ async function createOutbox(rig: FailureRig, server: Server, schema: string) {
     countRows,
     startRelay: (kind: Kind, env = {}) =>
       rig.start(example('outbox', 'orders', ...(kind === 'topic' ? ['--topic'] : [])), {
-        DATABASE_URL: server.url(database),
+        DATABASE_URL: urlOf(server, database),
         ...env,
       }),
     insert: (kind: Kind, count: number) =>

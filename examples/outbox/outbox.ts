@@ -9,7 +9,8 @@
  *     ./chasqui queue create orders --dedup-window 24h
  *     node dist/examples/outbox/outbox.js [NAME] [--topic]           default: the queue orders
  *
- * For MySQL or MariaDB, use outbox-mysql.sql, and a URL that begins with mysql://.
+ * For MySQL or MariaDB, use outbox-mysql.sql, and a URL that begins with mysql://. MySQL's login
+ * needs TLS or a socket, so add ?ssl={} or ?socketPath=PATH to it.
  *
  * After a crash the relay sends some rows again. The queue or topic ignores them within its dedup
  * window, so make that longer than the relay or its database may be down.
@@ -22,7 +23,7 @@ import { parseArgs } from 'node:util';
 import { ChasquiError, connect } from 'chasqui-client';
 
 interface Row {
-  readonly position: string | number;
+  readonly position: string;
   readonly id: string;
   readonly path: string | null;
   readonly payload: string;
@@ -30,13 +31,11 @@ interface Row {
   readonly headers: string | null;
 }
 
-type Value = string | number;
-
 interface Database {
   /** The beginning of the statement that deletes rows by their positions. */
   readonly deleteRows: string;
   /** Runs a statement with a `?` for each value. The rows have their JSON as text. */
-  run(sql: string, values: Value[]): Promise<Row[]>;
+  run(sql: string, values: string[]): Promise<Row[]>;
   end(): Promise<void>;
 }
 
@@ -135,7 +134,7 @@ function send({ id, path, payload, key, headers }: Row) {
  * Runs a statement, and retries it until the relay stops. So the relay does not send a stored row
  * again and again while the database is read-only.
  */
-async function query(sql: string, values: Value[]): Promise<Row[]> {
+async function query(sql: string, values: string[]): Promise<Row[]> {
   do {
     try {
       return await database.run(sql, values);
@@ -176,7 +175,14 @@ async function openPostgres(): Promise<Database> {
 
 async function openMysql(): Promise<Database> {
   const { createPool } = await import('mysql2/promise');
-  const pool = createPool({ uri: url, connectTimeout: timeoutMs, jsonStrings: true });
+  const pool = createPool({
+    uri: url,
+    connectTimeout: timeoutMs,
+    jsonStrings: true,
+    // Positions stay text. With a JavaScript number, MariaDB would not use the primary key.
+    supportBigNumbers: true,
+    bigNumberStrings: true,
+  });
 
   return {
     // A scan of the table would wait for each open transaction that has inserted a row.

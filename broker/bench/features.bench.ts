@@ -2,10 +2,11 @@ import type { Feature, FeatureResult } from './features/feature.ts';
 import { severalFilters } from './features/filters.ts';
 import { ratePerKey } from './features/rate-per-key.ts';
 import { keptResults } from './features/results.ts';
+import { topicDedup } from './features/topic-dedup.ts';
 import type { Benchmark, BenchResult, Scale } from './harness/benchmark.ts';
 import { short, whole } from './harness/report.ts';
 
-const measuredFeatures: readonly Feature[] = [severalFilters, ratePerKey, keptResults];
+const measuredFeatures: readonly Feature[] = [severalFilters, ratePerKey, keptResults, topicDedup];
 
 const headings = ['', 'size', 'without', 'with', 'with : without', 'whole : tenth'];
 

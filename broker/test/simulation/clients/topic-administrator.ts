@@ -9,10 +9,14 @@ import { subscriptionKind } from './group-kind.ts';
 import { GroupOperations } from './group-operations.ts';
 import { levels, type TopicPlan } from './send-targets.ts';
 
-// A simulation is too short to reach the smallest retention that the router accepts, so it lowers
-// those limits.
+// A simulation is too short to reach the smallest retention or dedup window that the router
+// accepts, so it lowers those limits.
 for (const { properties } of [CreateTopic, TopicOptionsPatch]) {
-  for (const option of [properties.retentionMs, properties.retentionBytes]) {
+  for (const option of [
+    properties.retentionMs,
+    properties.retentionBytes,
+    properties.dedupWindowMs,
+  ]) {
     Object.assign(option, { minimum: 1 });
   }
 }
@@ -106,7 +110,7 @@ export class TopicAdministrator implements Participant {
   async #createTopic({ name, partitions, isPrivate = false }: TopicPlan): Promise<void> {
     const { topics, actor } = this.#world;
     const removals = topics.removals(name);
-    const wish = { partitions, private: isPrivate, ...this.#topicOptions() };
+    const wish = { partitions, private: isPrivate, ...this.#topicOptions(name) };
     const outcome = await this.#attempt(`creates ${name}`, ['topic_exists'], async (router) => {
       await router.topics.create(actor, name, wish);
     });
@@ -132,17 +136,19 @@ export class TopicAdministrator implements Participant {
   }
 
   async #updateTopic(name: string): Promise<void> {
-    const options = this.#topicOptions();
+    const options = this.#topicOptions(name);
     await this.#attempt(`updates ${name}`, ['topic_not_found'], async (router) => {
       await router.topics.update(this.#world.actor, name, options);
     });
   }
 
-  #topicOptions() {
+  #topicOptions(name: string) {
+    const windows = this.#plans.find((plan) => plan.name === name)?.dedupWindows;
     return {
       retentionMs: this.#random.pick([500, 3_000, 60_000]),
       retentionBytes: this.#random.pick([100, 1_000, 1_000_000]),
       ttlMs: this.#random.pick([0, 0, 0, 2_000]),
+      ...(windows && { dedupWindowMs: this.#random.pick(windows) }),
     };
   }
 

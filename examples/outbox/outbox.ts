@@ -32,7 +32,7 @@ interface Row {
 }
 
 interface Database {
-  /** The beginning of the statement that deletes rows by their positions. */
+  /** The statement that deletes rows. Its value is a JSON list of their positions. */
   readonly deleteRows: string;
   /** Runs a statement with a `?` for each value. The rows have their JSON as text. */
   run(sql: string, values: string[]): Promise<Row[]>;
@@ -88,9 +88,7 @@ async function relay(rows: readonly Row[]): Promise<number> {
 
   const stored = rows.filter((_, index) => results[index]!.status === 'fulfilled');
   if (stored.length > 0) {
-    const positions = stored.map((row) => row.position);
-    const placeholders = positions.map(() => '?').join();
-    await query(`${database.deleteRows} WHERE position IN (${placeholders})`, positions);
+    await query(database.deleteRows, [`[${stored.map((row) => row.position)}]`]);
   }
 
   const waiting: ChasquiError[] = [];
@@ -163,7 +161,7 @@ async function openPostgres(): Promise<Database> {
   pool.on('error', ({ message }) => console.log(`the database has disconnected: ${message}`));
 
   return {
-    deleteRows: 'DELETE FROM outbox',
+    deleteRows: 'DELETE FROM outbox WHERE position IN (SELECT json_array_elements_text(?)::bigint)',
     async run(sql, values) {
       let count = 0;
       const numbered = sql.replaceAll('?', () => `$${++count}`);
@@ -179,14 +177,14 @@ async function openMysql(): Promise<Database> {
     uri: url,
     connectTimeout: timeoutMs,
     jsonStrings: true,
-    // Positions stay text. With a JavaScript number, MariaDB would not use the primary key.
     supportBigNumbers: true,
     bigNumberStrings: true,
   });
 
   return {
-    // A scan of the table would wait for each open transaction that has inserted a row.
-    deleteRows: 'DELETE outbox FROM outbox FORCE INDEX (PRIMARY)',
+    // With IN, the server may scan the table, and then waits for each insert that is not committed.
+    deleteRows: `DELETE outbox FROM JSON_TABLE(?, '$[*]' COLUMNS (sent bigint PATH '$')) AS list
+      STRAIGHT_JOIN outbox FORCE INDEX (PRIMARY) ON position = sent`,
     async run(sql, values) {
       const connection = await pool.getConnection();
       try {

@@ -12,6 +12,7 @@ import { placementMutants } from './placement-mutants.ts';
 import { postponingMutants } from './postponing-mutants.ts';
 import { replacementMutants } from './replacement-mutants.ts';
 import { resultMutants } from './result-mutants.ts';
+import { topicDedupMutants } from './topic-dedup-mutants.ts';
 
 /**
  * The bugs that `npm run mutants` injects. They show that the checks behind the broker's guarantees
@@ -302,4 +303,5 @@ export const mutants: readonly Mutant[] = [
   ...resultMutants,
   ...catchUpMutants,
   ...noticeMutants,
+  ...topicDedupMutants,
 ];

@@ -17,9 +17,17 @@ const rowWidth = 6;
 const droppedMax = { expired: 1_000, cut: 128 };
 
 /** An id that was dropped at time `at`, before its window ended at `until`. */
-export interface IdCut {
+interface IdCut {
   readonly at: number;
   readonly until: number;
+}
+
+/** The last dedup id that a partition has forgotten before the end of its topic's window. */
+export interface TopicIdCut extends IdCut {
+  readonly topic: number;
+  readonly partition: number;
+  /** The id's age when it was forgotten, in ms. */
+  readonly keptMs: number;
 }
 
 /**

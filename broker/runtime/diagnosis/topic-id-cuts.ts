@@ -1,14 +1,6 @@
-import type { IdCut } from '../../core/dedup/packed-dedup-ids.ts';
+import type { TopicIdCut } from '../../core/dedup/packed-dedup-ids.ts';
 import { dedupWindowOf } from '../../core/topics/topic-dedup-window.ts';
 import type { QuerySource } from '../queries/query-source.ts';
-
-/** The last dedup id that a partition has forgotten before the end of its topic's window. */
-export interface TopicIdCut extends IdCut {
-  readonly topic: number;
-  readonly partition: number;
-  /** The id's age when it was forgotten, in ms. */
-  readonly keptMs: number;
-}
 
 /** Lists the topics that have lost a dedup id whose window still lasts. */
 export function topicIdCuts({ log, partition, now }: QuerySource): TopicIdCut[] {

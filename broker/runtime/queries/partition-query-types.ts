@@ -4,6 +4,7 @@ import type { Symptoms } from '../../../proto/shared/diagnosis/groups/health-fac
 import type { PartitionRule } from '../../../proto/shared/merge-postpone-rules.ts';
 import type { GroupSort } from '../../../proto/shared/text/search/list-sort-and-filter.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
+import type { TopicIdCut } from '../../core/dedup/packed-dedup-ids.ts';
 import type { WorkerReport } from '../../core/diagnosis/attempts/attempt-history.ts';
 import type { FailureSample } from '../../core/diagnosis/failures/failure-sample-types.ts';
 import type { EffectStart } from '../../core/diagnosis/incidents/symptom-starts.ts';
@@ -26,7 +27,6 @@ import type { UnpostponedCounts } from '../../core/postpone/postponer.ts';
 import type { EncodedRule, PostponeRule } from '../../core/postpone/stored-postpone-rule.ts';
 import type { ChartPart, ChartRead } from '../charts/read-charts.ts';
 import type { ErrorCounts } from '../diagnosis/error-count-types.ts';
-import type { TopicIdCut } from '../diagnosis/topic-id-cuts.ts';
 import type { SchedulePart } from '../schedules/read-schedule-progress.ts';
 import type { AddressQuery, AddressQueryResults } from '../topics/address-tree-query-types.ts';
 import type { PrefixedJobs, PrefixedJobsQuery } from './prefixed-jobs-query-types.ts';

@@ -179,17 +179,18 @@ export class TopicAdministrator implements Participant {
   async #subscribe(name: string): Promise<void> {
     const { subscriptions, actor, topicLedger } = this.#world;
     const removals = subscriptions.removals(name);
-    const filter = this.#filter();
-    const [topic] = filter.split('/');
-    const hasSeveral = this.#habits.chores.changeFilters > 0 && !/[*+#]/.test(topic!);
-    const filters = hasSeveral ? { filters: this.#filtersIn(topic!) } : { filter };
+    // A filter that begins with a wildcard never changes, so those seeds have few of them.
+    const hasSeveral = this.#habits.chores.changeFilters > 0 && this.#random.chance(0.9);
+    const filters = hasSeveral
+      ? { filters: this.#filtersIn(this.#random.pick(this.#plans).name) }
+      : { filter: this.#filter() };
     const reading = { ...filters, start: this.#start() };
     // Key order cannot be changed, and this call may update an existing subscription. So the name
     // decides.
     const ordered = name === this.#world.subscriptions.names[1] ? 'key' : 'none';
     const options = { ...this.#options(), ordered } as const;
     const expected = ['subscription_exists', 'subscription_not_found', 'topic_not_found'] as const;
-    const what = `subscribes ${name} to ${filters.filters ?? filter} from ${JSON.stringify(reading.start)}`;
+    const what = `subscribes ${name} to ${filtersOf(filters)} from ${JSON.stringify(reading.start)}`;
     const outcome = await this.#attempt(what, expected, async (router) => {
       await router.subscriptions.put(actor, name, reading, options);
       const isStanding = subscriptions.removals(name) === removals && !subscriptions.mayGo(name);

@@ -10,6 +10,8 @@ import {
 export const filterBytes = (filter: string): number =>
   200 + 4 * filter.length + 80 * filter.split('/').length;
 
+type Order<Value> = (a: Value, b: Value) => number;
+
 /**
  * One level of a filter. Most nodes have one child or one value, so the map and the set are created
  * on demand.
@@ -82,6 +84,17 @@ class TrieNode<Value> {
     return true;
   }
 
+  get hasSeveralValues(): boolean {
+    return (this.#moreValues?.size ?? 0) + (this.#value === undefined ? 0 : 1) > 1;
+  }
+
+  sortValues(order: Order<Value>): void {
+    const values: Value[] = [];
+    this.copyValuesTo(values);
+    this.#value = values.sort(order).shift();
+    this.#moreValues = new Set(values);
+  }
+
   copyValuesTo(values: Value[]): void {
     if (this.#value !== undefined) {
       values.push(this.#value);
@@ -108,7 +121,16 @@ export class FilterTrie<Value> {
   #step = 0;
   /** The lengths of the prefixes of topic names that filters have had. */
   readonly #prefixLengths = new Set<number>();
+  readonly #order: Order<Value> | undefined;
+  /** The trie nodes whose values the next lookup must sort. */
+  readonly #unsorted: Set<TrieNode<Value>> | undefined;
   size = 0;
+
+  /** With `order`, the values of one filter match in that order, whenever they were added. */
+  constructor(order?: Order<Value>) {
+    this.#order = order;
+    this.#unsorted = order && new Set();
+  }
 
   add(filter: Levels, value: Value): void {
     let node = this.#root;
@@ -117,6 +139,9 @@ export class FilterTrie<Value> {
     }
     if (node.addValue(value)) {
       this.size += 1;
+    }
+    if (node.hasSeveralValues) {
+      this.#unsorted?.add(node);
     }
     const [first, name = ''] = filter;
     if (first === evenPrivate && name !== oneLevel && name.endsWith(oneLevel)) {
@@ -137,6 +162,9 @@ export class FilterTrie<Value> {
       return;
     }
     this.size -= 1;
+    if (!path.at(-1)!.hasSeveralValues) {
+      this.#unsorted?.delete(path.at(-1)!);
+    }
     for (let depth = filter.length; depth > 0 && path[depth]!.isEmpty; depth--) {
       path[depth - 1]!.removeChild(filter[depth - 1]!);
     }
@@ -144,7 +172,7 @@ export class FilterTrie<Value> {
 
   /**
    * The values, such as subscriptions, of all topic filters that match the address: once per
-   * filter, unordered.
+   * filter.
    */
   matches(address: Levels): Value[] {
     let reached: TrieNode<Value>[] = [];
@@ -172,8 +200,15 @@ export class FilterTrie<Value> {
       }
       reached = next;
     }
+    return this.#valuesOf(reached);
+  }
+
+  #valuesOf(nodes: readonly TrieNode<Value>[]): Value[] {
     const values: Value[] = [];
-    for (const node of reached) {
+    for (const node of nodes) {
+      if (this.#unsorted?.size && this.#unsorted.delete(node)) {
+        node.sortValues(this.#order!);
+      }
       node.copyValuesTo(values);
     }
     return values;

@@ -38,6 +38,15 @@ test('a message that several filters match is delivered once, in the order of th
   assertDrained(leader);
 });
 
+test('a subscription that gains the filter of a younger one is routed to first', () => {
+  const leader = new FilteredLeader();
+  leader.subscribe('a');
+  leader.restartAfter({ groupDefined: { id: 3, name: 'younger', filter: 't/b' } });
+  leader.subscribe('b');
+  const routed = leader.state.subscriptionsOf('t/b').map(({ id }) => id);
+  assert.equal(routed, [leader.group.id, 3]);
+});
+
 test('a change applies to later messages, and the backlog stays', () => {
   const leader = new FilteredLeader();
   leader.subscribe('a', 'b');

@@ -16,7 +16,11 @@ const hasSeveral = ({ definition: { routes, filters } }: DeliveryGroup): boolean
 
 /** The subscriptions of a partition, by the addresses that they get. */
 export class SubscriptionRoutes {
-  readonly #trie = new FilterTrie<DeliveryGroup>();
+  /**
+   * The subscriptions by their filters. Their order numbers the blocks of their order indexes, so
+   * it must be the same after a change as after a restart.
+   */
+  readonly #trie = new FilterTrie<DeliveryGroup>((a, b) => a.id - b.id);
   /** The subscriptions by their removed filters. They may hold messages that only these match. */
   readonly #removed = new FilterTrie<DeliveryGroup>();
   /** The subscriptions with several filters or routes. More than one may match an address. */

@@ -107,7 +107,7 @@ export const groupOptions = {
     summary: 'Keep results and kept ids this long after the ack',
     formHint: "Keep results and kept ids this long. Default: the history's age",
     details:
-      "Only for queues. If it is not set, the history's age applies, by default 1h. If it is set, results count towards the owner's quota. The word default removes it, and so does -1 in REST and the SDK",
+      "Only for queues. If it is not set, the history's age applies: 1h, unless an admin has changed it. If it is set, results count towards the owner's quota. The word default removes it, and so does -1 in REST and the SDK",
   },
   deadTo: {
     type: 'text',

@@ -8,7 +8,7 @@ test('--if-not-exists succeeds for the same options, and names one that differs'
       ['topic create t --partitions 2', 'topic create t --private yes', 'private false, not true'],
       ['queue create q --lease 1m --label a=1', 'queue create q --lease 2m', 'leaseMs 60000'],
       ['sub create s t/+ --max-length 5', 'sub create s t/* --max-length 1', 'maxLength 5, not 1'],
-      ['sub create s t/*', 'sub create s t/#', 'filter "t/*", not "t/#"'],
+      ['sub create s t/*', 'sub create s t/#', 'the filters t/*'],
       [
         'schedule create c --queue q --every 1h ping',
         'schedule create c --queue q --every 1h pong',

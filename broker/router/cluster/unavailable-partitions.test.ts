@@ -95,7 +95,7 @@ test('while no leader responds, a definition is readable, and counts are not', (
     const cutOff = new NodeRouter(override(runtime, { query: refuse, catalogClient }), 'memory');
 
     const { name, id, owner, partitions, options } = view;
-    const expected = { name, id, owner, partitions, filter, options };
+    const expected = { name, id, owner, partitions, filter, filters: [filter], options };
     assert.equal(await cutOff.definition(ann, 'subscription', 'all'), expected);
     assert.equal((await cutOff.definition(ann, 'topic', 'shop')).partitions, partitions);
     assert.is(await refusalOf(cutOff.subscriptions.get(ann, 'all')), 'partition_unavailable');

@@ -78,6 +78,6 @@ export function filterChangeProblem(
 export function otherFiltersText(filters: readonly string[]): string {
   const wayOut = beginsWithWildcard(filters[0]!)
     ? 'A filter that begins with a wildcard cannot be changed.'
-    : 'To change that, use update: in a shell, chasqui sub update with --filter.';
-  return `It gets ${filtersText(filters)}. ${wayOut}`;
+    : 'To change the filters, use update, or chasqui sub update with --filter.';
+  return `It already exists with the filters ${filtersText(filters)}. ${wayOut}`;
 }

@@ -78,6 +78,6 @@ export function filterChangeProblem(
 export function otherFiltersText(filters: readonly string[]): string {
   const wayOut = beginsWithWildcard(filters[0]!)
     ? 'A filter that begins with a wildcard cannot be changed.'
-    : 'To change the filters, use update, or chasqui sub update with --filter.';
+    : 'To change them, use update. In a shell: chasqui sub update NAME --filter FILTER';
   return `It already exists with the filters ${filtersText(filters)}. ${wayOut}`;
 }

@@ -53,6 +53,8 @@ export interface Job extends JobOptions {
   waitedUnder?: Rule | undefined;
   /** The rule that has postponed the job last. */
   rule?: Rule | undefined;
+  /** Whether this postponed job has blocked one that can expire, even if that one is gone now. */
+  hasBlockedExpiring?: boolean;
 }
 
 interface KeptId extends Pick<Job, 'offset' | 'owner'> {
@@ -412,11 +414,13 @@ function followPostponement(model: JobModel, job: Job): void {
       followReturn(model, job);
     }
     job.isPostponed = false;
+    job.hasBlockedExpiring = false;
   } else if (job.state !== 'scheduled' || job.dueAt !== postponed.at) {
     followNewTime(model, job, postponed.at);
   }
   if (postponed !== undefined) {
     followRule(model, job);
+    job.hasBlockedExpiring ||= mayExpire(model, job);
   }
 }
 
@@ -463,7 +467,8 @@ function followReturn(model: JobModel, job: Job): void {
   // Nothing but a due time ends a hold.
   const givesWay = hasConditions(job.rule);
   const wasTakenOver = hasConditions(rule) && rule!.key === job.key;
-  const isHurried = mayExpire(model, job) && (givesWay || wasTakenOver);
+  const isUrgent = job.hasBlockedExpiring || mayExpire(model, job);
+  const isHurried = isUrgent && (givesWay || wasTakenOver);
   if (job.isPostponed && (hasPassed || isHurried)) {
     job.dueAt = Math.min(job.dueAt, model.now);
   }

@@ -201,7 +201,15 @@ testUnless(lacksLinux('/proc'))(
   'in a shared process, a leftover process is blamed on the file that started it',
   () =>
     withFixtures(async ({ directory }) => {
-      const leak = `import { spawn } from 'node:child_process'; spawn('sleep', ['600'], { stdio: 'ignore' }).unref();`;
+      // The file waits for the child's output, because Linux shows no environment during an exec.
+      const leak = `
+        import { spawn } from 'node:child_process';
+        import { once } from 'node:events';
+        const code = 'console.log(); setTimeout(() => {}, 600_000)';
+        const child = spawn(process.execPath, ['-e', code], { stdio: ['ignore', 'pipe', 'ignore'] });
+        await once(child.stdout, 'data');
+        child.stdout.destroy();
+        child.unref();`;
       const programs = ['', leak, ''].map((source, index) => {
         const program = join(directory, `${index}.test.js`);
         writeFileSync(

@@ -205,7 +205,7 @@ testUnless(lacksLinux('/proc'))(
       const leak = `
         import { spawn } from 'node:child_process';
         import { once } from 'node:events';
-        const code = 'console.log(); setTimeout(() => {}, 600_000)';
+        const code = 'console.log(); setInterval(() => {}, 1_000)';
         const child = spawn(process.execPath, ['-e', code], { stdio: ['ignore', 'pipe', 'ignore'] });
         await once(child.stdout, 'data');
         child.stdout.destroy();

@@ -538,7 +538,11 @@ async function serve(node: NodeParts): Promise<RunningNode> {
     await maintainAdminToken(auth, runtime, data, log);
   }
   await node.statusServer.close();
-  const open = await openListeners(await node.loadListeners(), context, mqttContext, certificates);
+  const openers = await node.loadListeners();
+  // The grace period covers the time in which some listeners are open, and runs anew once all are.
+  runtime.restartLeaseGrace();
+  const open = await openListeners(openers, context, mqttContext, certificates);
+  runtime.restartLeaseGrace();
   addresses.push(...open.map(({ address }) => address));
   await maintainNodeFile(node);
   const stopHousekeeping = removeExpiredSessions(auth, clock, log);

@@ -191,6 +191,8 @@ export const limits = {
    * work.
    */
   sliceMax: 1_000,
+  /** The time after a crash in which a new leader lets workers reclaim their leases. */
+  leaseGraceMs: 2_000,
   /** Leases per partition that survive a planned leader change. */
   handedOverMax: 100_000,
   /** Keys per partition whose deliveries count towards `ratePerKey`. */

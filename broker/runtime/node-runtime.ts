@@ -229,6 +229,13 @@ export class NodeRuntime {
     }
   }
 
+  /** Gives workers the whole grace period after a crash, counted from now. */
+  restartLeaseGrace(): void {
+    for (const runner of this.#hosted.data) {
+      runner.notify({ type: 'restartGrace' });
+    }
+  }
+
   /** Lets the runtime call the router or the webhooks. */
   addHooks(hooks: NodeHooks): void {
     Object.assign(this.hooks, hooks);

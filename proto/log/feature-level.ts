@@ -31,6 +31,9 @@ export const boundedCursorsLevel = 12;
 /** The level from which an ack lists its jobs, so that their results outlast the history. */
 export const keptResultsLevel = 12;
 
+/** The level from which a leader logs that it has handed over all its leases. */
+export const completeHandoverLevel = 12;
+
 interface LevelRule {
   readonly level: number;
   /** Returns a truthy value if the entry has a field of this level. */

@@ -15,7 +15,7 @@ export interface DispatchContext extends LeaseContext {
   /** The questions that group-locks.ts answers about a group. */
   readonly locks: {
     isLocked(group: number): boolean;
-    isFrozen(group: number): boolean;
+    mayLease(group: number): boolean;
     isShifting(group: DeliveryGroup): boolean;
   };
   readonly rateLimits: RateLimits;

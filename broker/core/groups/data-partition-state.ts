@@ -7,7 +7,6 @@ import {
   type IGroupDefined,
   type IGroupRemoved,
   type IGroupSealed,
-  type ILeases,
   type IMessage,
   type IRedriven,
   type ITopicDefined,
@@ -52,6 +51,7 @@ import { advanceSeek, beginSeek } from './group-seek.ts';
 import { IncidentTable } from './incident-table.ts';
 import { type OffsetBlock, OffsetIndex } from './offset-index.ts';
 import { isIndexed, OrderIndexes, orderFieldsOf } from './order/order-index.ts';
+import { PartitionHandover } from './partition-handover.ts';
 import { retainedBytesMaxOf, retainedBytesOf } from './retained-bytes.ts';
 
 /**
@@ -83,8 +83,6 @@ export class DataPartitionState implements StateMachine {
   readonly sealed = new Set<DeliveryGroup>();
   /** Groups with the option `deadTo`. */
   readonly moving = new Set<DeliveryGroup>();
-  /** Groups that may have leases logged for a planned leader change. */
-  readonly leasing = new Set<DeliveryGroup>();
   /** The queue or subscriptions that received the most recently applied message. */
   reached: readonly DeliveryGroup[] = [];
   /**
@@ -125,6 +123,7 @@ export class DataPartitionState implements StateMachine {
   readonly results = new KeptResults(this.garbage, this.#dirty);
   readonly stateTableBlocks = new StateTableBlocks(this.#dirty);
   readonly inboxes = new Inboxes(this.garbage, this.#dirty);
+  readonly handover = new PartitionHandover(this.#dirty);
   readonly schedules = new ScheduleTable(this.#dirty);
   readonly incidents = new IncidentTable(this.garbage, this.#dirty);
 
@@ -179,9 +178,10 @@ export class DataPartitionState implements StateMachine {
     } else if (entry.senderRule) {
       this.senders.applyRule(entry.senderRule);
     } else if (entry.leases) {
-      this.#handOver(entry.leases);
+      const { group } = entry.leases;
+      this.handover.record(entry.leases, group ? this.#group(group) : undefined);
     } else if (entry.epochStart) {
-      this.#takeOverLeases();
+      this.handover.takeOver();
     } else if (entry.inboxDefined) {
       this.#defineInbox(entry.inboxDefined);
     } else if (entry.incidentsChanged) {
@@ -383,6 +383,7 @@ export class DataPartitionState implements StateMachine {
       keptBlocks: this.keptIds.created || null,
       resultBlocks: this.results.created || null,
       qos0Rule: this.inboxes.qos0Rule || null,
+      isHandoverComplete: this.handover.isComplete || null,
     }).finish();
   }
 
@@ -412,6 +413,7 @@ export class DataPartitionState implements StateMachine {
     this.keptIds.created = state.keptBlocks;
     this.results.created = state.resultBlocks;
     this.inboxes.qos0Rule = state.qos0Rule;
+    this.handover.isComplete = state.isHandoverComplete;
 
     const { blocks = [], others = [] } = Object.groupBy(parts, (one) =>
       isStateTablePart(one.group) ? 'blocks' : 'others',
@@ -460,7 +462,7 @@ export class DataPartitionState implements StateMachine {
     this.incidents.classify(group);
     this.#classify(group);
     if (group.leaseHandover.isPending) {
-      this.leasing.add(group);
+      this.handover.groups.add(group);
     }
     this.#subscriptions.add(group);
   }
@@ -556,22 +558,6 @@ export class DataPartitionState implements StateMachine {
     assert(group !== undefined, `an entry about queue ${id}, which this partition does not have`);
     this.#dirty.add(group.id);
     return group;
-  }
-
-  #handOver(leases: ILeases): void {
-    const group = this.#group(leases.group);
-    group.leaseHandover.record(leases);
-    this.leasing.add(group);
-  }
-
-  #takeOverLeases(): void {
-    for (const group of this.leasing) {
-      this.#dirty.add(group.id);
-      group.leaseHandover.adopt();
-      if (!group.leaseHandover.isPending) {
-        this.leasing.delete(group);
-      }
-    }
   }
 
   #purge(id: number | null | undefined, scope: number): void {
@@ -691,7 +677,13 @@ export class DataPartitionState implements StateMachine {
       this.keptIds.clear(id);
       this.incidents.remove(group);
       this.#subscriptions.remove(group);
-      for (const set of [this.filling, this.seeking, this.sealed, this.leasing, this.moving]) {
+      for (const set of [
+        this.filling,
+        this.seeking,
+        this.sealed,
+        this.handover.groups,
+        this.moving,
+      ]) {
         set.delete(group);
       }
     } else if (topic !== undefined) {

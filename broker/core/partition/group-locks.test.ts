@@ -53,7 +53,7 @@ test('only the messages that a present hold names are being removed', () => {
   assert.equal(removed(), [4]);
 });
 
-test('a lock, a removal, a hand-over and a seek each stop the work that the table names', () => {
+test('each state of a group stops the work that the table names', () => {
   const resultsAfter = (change: (parts: ReturnType<typeof createLocks>) => void) => {
     const parts = createLocks();
     const { locks, group } = parts;
@@ -61,6 +61,7 @@ test('a lock, a removal, a hand-over and a seek each stop the work that the tabl
     const stops = {
       locked: locks.isLocked(group.id),
       frozen: locks.isFrozen(group.id),
+      noLease: !locks.mayLease(group.id),
       shifting: locks.isShifting(group),
       noSweep: !locks.maySweep(group),
     };
@@ -68,7 +69,7 @@ test('a lock, a removal, a hand-over and a seek each stop the work that the tabl
       .flatMap(([name, isStopped]) => (isStopped ? [name] : []))
       .join(' ');
   };
-  const all = 'locked frozen shifting noSweep';
+  const all = 'locked frozen noLease shifting noSweep';
 
   assert.is(
     resultsAfter(() => {}),
@@ -84,7 +85,11 @@ test('a lock, a removal, a hand-over and a seek each stop the work that the tabl
   );
   assert.is(
     resultsAfter(({ locks }) => locks.beginHandOver()),
-    'frozen noSweep',
+    'frozen noLease noSweep',
+  );
+  assert.is(
+    resultsAfter(({ locks, group }) => locks.beginGrace([group.id])),
+    'noLease',
   );
   assert.is(
     resultsAfter(({ group }) => {

@@ -4,17 +4,19 @@
 // it locks its group until that entry commits or rolls back. A locked group delivers nothing, and
 // other operations on it wait here. They are handled again, from the start, after each commit.
 //
-// A hand-over and a seek also stop some of a group's work. Ask the question that fits, and do not
-// combine these states elsewhere:
+// A hand-over, a seek and the grace period after a crash also stop some of a group's work. Ask the
+// question that fits, and do not combine these states elsewhere:
 //
-// | question     | for                             | lock | hand-over | seek |
-// | ------------ | ------------------------------- | ---- | --------- | ---- |
-// | `isLocked`   | requests, and due messages      | x    |           |      |
-// | `isFrozen`   | deliveries, drops, postponing   | x    | x         |      |
-// | `isShifting` | reads for expiry                | x    |           | x    |
-// | `maySweep`   | the sweep of a postponing rule  | x    | x         | x    |
+// | question     | for                             | lock | hand-over | seek | grace |
+// | ------------ | ------------------------------- | ---- | --------- | ---- | ----- |
+// | `isLocked`   | requests, and due messages      | x    |           |      |       |
+// | `isFrozen`   | drops, postponing               | x    | x         |      |       |
+// | `mayLease`   | deliveries                      | x    | x         |      | x     |
+// | `isShifting` | reads for expiry                | x    |           | x    |       |
+// | `maySweep`   | the sweep of a postponing rule  | x    | x         | x    |       |
 //
-// A removal locks its group, so it needs no column.
+// A removal locks its group, so it needs no column. After a cancelled hand-over, deliveries also
+// wait until the log no longer calls it complete.
 import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { CommitWaiters } from './commit-waiters.ts';
@@ -63,6 +65,10 @@ export class GroupLocks {
   readonly #removing = new Set<number>();
   readonly #waiting: Waiting = { definitions: [], operations: [], publishes: [] };
   #isHandingOver = false;
+  /** The ids of the groups that are in the grace period. */
+  #inGrace: ReadonlySet<number> = new Set();
+  /** Whether the next leader may find a complete hand-over at the end of this leader's log. */
+  isHandoverLogged = false;
 
   constructor(pending: CommitWaiters, onUnlocked: (dispatcher: GroupDispatcher) => void) {
     this.#pending = pending;
@@ -117,6 +123,19 @@ export class GroupLocks {
     return this.#isHandingOver;
   }
 
+  /** Stops the deliveries of these groups while workers reclaim their leases. */
+  beginGrace(groups: readonly number[]): void {
+    this.#inGrace = new Set(groups);
+  }
+
+  endGrace(): void {
+    this.#inGrace = new Set();
+  }
+
+  isInGrace(group: number): boolean {
+    return this.#inGrace.has(group);
+  }
+
   /** Whether the removal of a group or topic is appended but not committed. */
   isRemoving(id: number): boolean {
     return this.#removing.has(id);
@@ -126,9 +145,13 @@ export class GroupLocks {
     return this.#held.has(group);
   }
 
-  /** Whether the leader must not lease, drop or postpone the group's messages by itself. */
+  /** Whether the leader must not drop or postpone the group's messages by itself. */
   isFrozen(group: number): boolean {
     return this.isLocked(group) || this.#isHandingOver;
+  }
+
+  mayLease(group: number): boolean {
+    return !this.isFrozen(group) && !this.isHandoverLogged && !this.isInGrace(group);
   }
 
   /** Whether an operation or a seek is changing the group, so that a read would be outdated. */

@@ -370,6 +370,8 @@ interface Notices {
    * topics.
    */
   watch: { what: number | 'addresses'; on: boolean };
+  /** Begins the grace period again, if this leader has had one (lease-grace-period.ts). */
+  restartGrace: unknown;
   /** Reports the free disk space. */
   room: { freeBytes: number };
   /** Reports whose quota of bytes is full. */

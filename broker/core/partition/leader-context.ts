@@ -67,6 +67,8 @@ export interface PartitionLimits {
   readonly deadMax: number;
   /** The number of scheduled messages of a group from which no more are postponed. */
   readonly postponedMax?: number;
+  /** The length of the grace period after a crash (lease-grace-period.ts). */
+  readonly leaseGraceMs?: number;
   /** The most keys whose deliveries count towards `ratePerKey`. */
   readonly ratedKeysMax?: number;
   /**

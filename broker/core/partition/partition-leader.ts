@@ -37,6 +37,7 @@ import { KeyRateUpkeep } from './key-rate-upkeep.ts';
 import { LeaderContext, type PartitionLimits } from './leader-context.ts';
 import type { LeaderPart } from './leader-part.ts';
 import { LeaseAdoption } from './leases/lease-adoption.ts';
+import { LeaseGracePeriod } from './leases/lease-grace-period.ts';
 import { LeaseHandover } from './leases/lease-handover.ts';
 import {
   endLeases,
@@ -57,7 +58,7 @@ import { ScheduleRunner } from './schedule-runner.ts';
 /** Creates the parts of a partition's leader. They act in the order of the result. */
 function createParts(
   leader: LeaderContext,
-  { postponedMax }: Partial<PartitionLimits>,
+  { postponedMax, leaseGraceMs = limits.leaseGraceMs }: Partial<PartitionLimits>,
   resumeDelivery: () => void,
 ) {
   const overflow = new OverflowHandler(leader);
@@ -69,6 +70,7 @@ function createParts(
   const deadExpiry = new DeadLetterExpiry(leader);
   const counting = new TrafficCounter(leader, holding, deadExpiry);
   const publishing = new PublishHandler(leader, overflow, inboxes, counting);
+  const grace = new LeaseGracePeriod(leader, leaseGraceMs);
 
   return {
     counting,
@@ -82,7 +84,9 @@ function createParts(
     publishing,
     runs: new ScheduleRunner(leader, overflow, publishing),
     keyRates: new KeyRateUpkeep(leader),
-    receiving: new ReceiveHandler(leader, staging),
+    // Before `receiving`: the receives that the period has held get their messages before they end.
+    grace,
+    receiving: new ReceiveHandler(leader, staging, grace),
     tokens: new LeaseAdoption(leader, (input) =>
       settleLeases(leader, input, publishing.isDiskFull),
     ),
@@ -94,7 +98,7 @@ function createParts(
     timekeeping: new TimingRecorder(leader),
     recording: new IncidentWriter(leader, publishing),
     seeking,
-    handOver: new LeaseHandover(leader, resumeDelivery),
+    handOver: new LeaseHandover(leader, grace, resumeDelivery),
     // After `handOver`: a new leader must adopt the leases first, because overflow does not drop
     // leased messages.
     overflow,
@@ -372,6 +376,7 @@ export class PartitionLeader {
       }
     },
     clockSet: ({ byMs }) => this.#clockSet(byMs),
+    restartGrace: () => this.#parts.grace.begin(),
     room: ({ freeBytes }) => {
       this.#parts.publishing.isDiskFull = lacksDiskSpace(freeBytes);
       if (this.#parts.publishing.isDiskFull) {

@@ -8,6 +8,7 @@ import { endEmptyReceive, runDispatcher } from './dispatch-runner.ts';
 import type { InputOf } from './input-and-effect-types.ts';
 import type { LeaderContext } from './leader-context.ts';
 import { LeaderPart } from './leader-part.ts';
+import type { LeaseGracePeriod } from './leases/lease-grace-period.ts';
 
 /**
  * The longest time for which a wait is extended while delivery reads past the matches of a rule of
@@ -23,10 +24,12 @@ export class ReceiveHandler extends LeaderPart {
   /** Consumers that wait on a new group that this partition does not know yet, by request id. */
   readonly #early = new Map<number, WaitingConsumer>();
   readonly #staging: Stager;
+  readonly #grace: LeaseGracePeriod;
 
-  constructor(leader: LeaderContext, staging: Stager) {
+  constructor(leader: LeaderContext, staging: Stager, grace: LeaseGracePeriod) {
     super(leader);
     this.#staging = staging;
+    this.#grace = grace;
   }
 
   override get next(): number {
@@ -56,7 +59,7 @@ export class ReceiveHandler extends LeaderPart {
       return;
     }
 
-    const waiter = this.#waiterOf(input);
+    const waiter = this.#waiterOf(input, this.#grace.endFor(dispatcher));
     this.leader.timings.of(group.id)?.recordContact(waiter, this.leader.now);
     this.leader.gates
       .get(group.id)
@@ -65,7 +68,7 @@ export class ReceiveHandler extends LeaderPart {
     runDispatcher(this.leader, dispatcher);
 
     // A request without a wait gets a response at once, unless a read is running for it.
-    if (input.waitMs === 0 && !this.#mayDeliverSoon(dispatcher)) {
+    if (waiter.deadline <= this.leader.now && !this.#mayDeliverSoon(dispatcher)) {
       endEmptyReceive(this.leader, dispatcher, waiter);
     }
   }
@@ -123,8 +126,9 @@ export class ReceiveHandler extends LeaderPart {
     this.leader.endReceive(waiter, { grants: [] });
   }
 
-  #waiterOf(input: InputOf<'receive'>): WaitingConsumer {
-    const deadline = this.leader.now + input.waitMs;
+  /** Registers a wait. It lasts at least until `heldUntil`, also if the request has none. */
+  #waiterOf(input: InputOf<'receive'>, heldUntil = this.leader.now): WaitingConsumer {
+    const deadline = Math.max(this.leader.now + input.waitMs, heldUntil);
     const waiter = {
       id: input.id,
       group: input.group,
@@ -161,7 +165,7 @@ export class ReceiveHandler extends LeaderPart {
    * that timed out.
    */
   override tick(): void {
-    const { rateLimits, dispatchers, now } = this.leader;
+    const { rateLimits, dispatchers, waiterDeadlines, now } = this.leader;
     for (const group of rateLimits.waiting.takeDue(now)) {
       const dispatcher = dispatchers.get(group);
       if (dispatcher !== undefined) {
@@ -169,21 +173,29 @@ export class ReceiveHandler extends LeaderPart {
       }
     }
 
-    for (const waiter of this.leader.waiterDeadlines.takeDue(this.leader.now)) {
+    for (const waiter of waiterDeadlines.takeDue(now)) {
       if (this.#early.has(waiter.id)) {
         this.#endEarly(waiter);
       }
-      const dispatcher = this.leader.dispatchers.get(waiter.group);
-      if (dispatcher === undefined || !dispatcher.waiters.has(waiter.id)) {
-        continue;
+      const dispatcher = dispatchers.get(waiter.group);
+      if (dispatcher?.waiters.has(waiter.id)) {
+        this.#timeOut(waiter, dispatcher);
       }
+    }
+  }
 
-      // A running read may still bring messages, so the wait is extended.
-      if (this.#mayDeliverSoon(dispatcher) && !isStuckBehindMatches(waiter, dispatcher, now)) {
-        this.leader.waiterDeadlines.add(waiter, this.leader.now + waitExtensionMs);
-      } else {
-        endEmptyReceive(this.leader, dispatcher, waiter);
-      }
+  /** Ends a wait whose time is up, unless the grace period or a read may still bring messages. */
+  #timeOut(waiter: WaitingConsumer, dispatcher: GroupDispatcher): void {
+    const { waiterDeadlines, now } = this.leader;
+    const heldUntil = this.#grace.endFor(dispatcher);
+
+    if (heldUntil !== undefined) {
+      waiter.deadline = heldUntil;
+      waiterDeadlines.add(waiter, heldUntil);
+    } else if (this.#mayDeliverSoon(dispatcher) && !isStuckBehindMatches(waiter, dispatcher, now)) {
+      waiterDeadlines.add(waiter, now + waitExtensionMs);
+    } else {
+      endEmptyReceive(this.leader, dispatcher, waiter);
     }
   }
 }

@@ -80,7 +80,7 @@ export function cancelHandOversOf(
  * loses them.
  */
 export function saveLeases({ data }: HostedPartitions): void {
-  const used = data.filter(({ delivered, machine }) => delivered > 0 || machine?.leased);
+  const used = data.filter(({ isServing, log }) => isServing && log.state.groups.size > 0);
   const max = leasesMaxOf(used);
   for (const runner of used) {
     void runner.request({ type: 'handOver', stop: 'single', max });

@@ -1,5 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { limits } from '../../../proto/limits.ts';
 import { partitionOfQueue } from '../../../proto/log/partition-hash.ts';
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
 import { StorageError } from '../../../storage-adapters/storage-adapter.ts';
@@ -38,7 +39,14 @@ test('a store filled from snapshots holds what the first one held: every retaine
     { maintenance },
   );
   await copy.close();
-  const copied = await withRuntime(contents, { storage: copy, maintenance });
+  const copied = await withRuntime(
+    (rig) => {
+      // The snapshots are of a running node, so they look like a crash.
+      rig.clock.tick(limits.leaseGraceMs);
+      return contents(rig);
+    },
+    { storage: copy, maintenance },
+  );
   assert.equal(copied, original);
 });
 

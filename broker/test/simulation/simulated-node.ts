@@ -150,6 +150,7 @@ export class SimulatedNode {
     try {
       await Promise.race([boot.runtime.start(), died]);
       boot.router = new NodeRouter(boot.runtime, 'simulated');
+      boot.runtime.restartLeaseGrace();
       this.#around.trace(`${this.name} is up`);
       return true;
     } catch (error) {

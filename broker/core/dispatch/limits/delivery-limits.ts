@@ -66,7 +66,7 @@ const deliveryLimits: readonly (GroupLimit | KeyLimit)[] = [
     // An operation such as a purge, a change of leader, or the check of an earlier leader's tokens.
     name: undefined,
     capacity: ({ group, isCheckingTokens }, { locks }) =>
-      isCheckingTokens || locks.isFrozen(group.id) ? 0 : unlimited,
+      !isCheckingTokens && locks.mayLease(group.id) ? unlimited : 0,
   },
   {
     name: 'hold',

@@ -23,6 +23,7 @@
 // whole range back to the group's previous message. Both may need the disk. The group delivers
 // nothing meanwhile, so that the message is not leased a second time during its check.
 //
+// `lease-grace-period.ts` gives workers the time for this before anything is redelivered.
 // A planned change of leader needs none of this. The old leader writes its leases to the log
 // (`lease-handover.ts`).
 import { Entry } from '../../../../proto/log/protobuf-types.ts';

@@ -207,7 +207,11 @@ test('the leader after the next one has nothing to adopt, and the state says so'
   leader.failOver();
   const { leaseHandover } = leader.group;
   assert.equal(
-    [leaseHandover.adopted.length, leaseHandover.handedOver.length, leader.state.leasing.size],
+    [
+      leaseHandover.adopted.length,
+      leaseHandover.handedOver.length,
+      leader.state.handover.groups.size,
+    ],
     [0, 0, 0],
   );
   assert.is(leader.receive(9).length, 2);
@@ -255,7 +259,7 @@ test('many leases are written in slices', () => {
   leader.failOver();
   assert.is(leader.group.leaseHandover.adopted.length, 1_200);
   assert.is(leader.receive(9).length, 0);
-  assert.is(leader.log.filter(({ leases }) => leases != null).length, 2);
+  assert.is(leader.log.filter(({ leases }) => leases?.group).length, 2);
   leader.settle(grants, ack);
   assert.is(leader.group.acked, 1_200);
 });
@@ -289,7 +293,7 @@ test('a checkpoint preserves handed-over and adopted leases', async () => {
       restored.restore(state.header(), parts);
       assert.is(restored.hash(), state.hash());
       const { handedOver, adopted } = leader.group.leaseHandover;
-      assert.is(restored.leasing.size, handedOver.length + adopted.length > 0 ? 1 : 0);
+      assert.is(restored.handover.groups.size, handedOver.length + adopted.length > 0 ? 1 : 0);
       const { accepted, live, acked, droppedTotal, dead } = leader.group;
       assert.is(accepted, live + acked + droppedTotal + dead.count);
     }),

@@ -1,14 +1,18 @@
 import { limits } from '../../../../proto/limits.ts';
+import { completeHandoverLevel } from '../../../../proto/log/feature-level.ts';
 import type { GroupDispatcher } from '../../dispatch/group-dispatcher.ts';
 import type { Lease } from '../../dispatch/leases/lease.ts';
 import type { InputOf, PlannedLeaderChange } from '../input-and-effect-types.ts';
 import type { LeaderContext } from '../leader-context.ts';
 import { LeaderPart } from '../leader-part.ts';
+import type { LeaseGracePeriod } from './lease-grace-period.ts';
 
 /** The most leases or windows of keys in one log entry that a leader writes for its successor. */
 const sliceMax = 1_000;
 /** A hand-over ends if no other node takes over within this time, and nobody cancels it. */
 const handOverMs = 10_000;
+/** The delay before a withdrawal that the store has refused is written again. */
+const withdrawalRetryMs = 1_000;
 
 /**
  * Keeps leases alive across a planned leader change or a clean stop, so that nothing is
@@ -16,18 +20,26 @@ const handOverMs = 10_000;
  * adopts them with their tokens and deadlines. After a stop, each lease continues with the time
  * that it had left.
  *
+ * If all leases are in the log, a last entry calls the hand-over complete. The next leader then
+ * needs no grace period. Deliveries are not logged, so that entry must be withdrawn before any
+ * further one: by the next leader's first entry, or by a commit after a cancelled hand-over.
+ *
  * The controller, an operator and a stop may ask for a hand-over at the same time. So deliveries
  * continue only when all of them have given up. A stop never does.
  */
 export class LeaseHandover extends LeaderPart {
+  readonly #grace: LeaseGracePeriod;
   readonly #resumeDelivery: () => void;
   /** Groups whose leases or windows of keys were logged for the next leader. */
   readonly #left = new Set<number>();
   /** The planned changes that wait for this hand-over. Undefined stands for a stop. */
   #changes: (PlannedLeaderChange | undefined)[] = [];
+  /** The number of uncommitted entries that call a hand-over complete. */
+  #pendingCompletions = 0;
 
-  constructor(leader: LeaderContext, resumeDelivery: () => void) {
+  constructor(leader: LeaderContext, grace: LeaseGracePeriod, resumeDelivery: () => void) {
     super(leader);
+    this.#grace = grace;
     this.#resumeDelivery = resumeDelivery;
   }
 
@@ -55,8 +67,10 @@ export class LeaseHandover extends LeaderPart {
     const isUnconfirmed = this.leader.doubtMs > 0;
     const withLeases = new Set<number>();
     let count = 0;
+    let running = 0;
     for (const { group, leases } of dispatchers.values()) {
       const going = [...leases.values()].filter(isKept);
+      running += going.length;
       const left = going.slice(0, max - count).sort((a, b) => a.offset - b.offset);
       if (left.length === 0 || this.leader.liveGroup(group.id) === undefined) {
         continue;
@@ -68,6 +82,11 @@ export class LeaseHandover extends LeaderPart {
     }
     this.#appendRateWindows();
     this.#appendKeyWindows(withLeases);
+    // During the grace period, workers may have leases that this leader does not know yet.
+    if (count === running && !this.#grace.isRunning) {
+      this.#appendCompletion();
+    }
+
     // Uncommitted acks count too. Their leases are not logged, so the next leader would deliver
     // these messages again.
     const last = log.logEnd - 1;
@@ -116,6 +135,42 @@ export class LeaseHandover extends LeaderPart {
     }
   }
 
+  #appendCompletion(): void {
+    const { leader } = this;
+    const level = leader.catalog?.().state.featureLevel ?? completeHandoverLevel;
+    if (level < completeHandoverLevel || leader.state.groups.size === 0) {
+      return;
+    }
+
+    leader.locks.isHandoverLogged = true;
+    this.#pendingCompletions += 1;
+    leader.pending.add(leader.append({ leases: { isComplete: true } }), () => {
+      this.#pendingCompletions -= 1;
+      this.#checkCompletion();
+    });
+  }
+
+  #withdrawCompletion(): void {
+    const { leader } = this;
+    const retry = () => {
+      this.tickAt = Math.min(this.tickAt, leader.now + withdrawalRetryMs);
+    };
+    leader.pending.add(leader.append({ leases: {} }), () => this.#checkCompletion(), retry);
+  }
+
+  /** Lets deliveries continue once no entry calls the hand-over complete. */
+  #checkCompletion(): void {
+    const { locks, state } = this.leader;
+    locks.isHandoverLogged = state.handover.isComplete || this.#pendingCompletions > 0;
+    this.#wakeAll();
+  }
+
+  #wakeAll(): void {
+    for (const dispatcher of this.leader.dispatchers.values()) {
+      this.leader.wake(dispatcher);
+    }
+  }
+
   /** The open planned changes that a node has asked for. */
   changesOf(node: string): PlannedLeaderChange[] {
     return this.#changes.filter((change): change is PlannedLeaderChange => change?.node === node);
@@ -143,14 +198,15 @@ export class LeaseHandover extends LeaderPart {
       }
     }
     this.#left.clear();
-    for (const dispatcher of this.leader.dispatchers.values()) {
-      this.leader.wake(dispatcher);
+    if (this.leader.locks.isHandoverLogged) {
+      this.#withdrawCompletion();
     }
+    this.#wakeAll();
   }
 
   /** Adopts the previous leader's windows of keys, and its leases unless they have ended since. */
   override restore(): void {
-    for (const group of this.leader.state.leasing) {
+    for (const group of this.leader.state.handover.groups) {
       for (const state of group.leaseHandover.adopted) {
         // No field is missing, because protobuf decodes an absent one as 0 or ''.
         const stored = stateOf(state as Lease);

@@ -24,6 +24,7 @@ export class OneQueueLeader extends TestLeader {
       postponedMax,
       catalog,
       ratedKeysMax,
+      leaseGraceMs,
       ...rest
     } = options;
     super({
@@ -35,6 +36,7 @@ export class OneQueueLeader extends TestLeader {
       ...(postponedMax && { postponedMax }),
       ...(catalog && { catalog }),
       ...(ratedKeysMax && { ratedKeysMax }),
+      ...(leaseGraceMs && { leaseGraceMs }),
     });
     this.define(rest);
   }

@@ -33,7 +33,7 @@ interface Options extends Partial<PartitionLimits> {
 
 /**
  * Leads a partition with one replica over a store in memory. The test controls time, writes, reads
- * and restarts.
+ * and restarts. A new leader has a grace period only if the test passes `leaseGraceMs`.
  */
 export class TestLeader {
   now = 1_000_000;
@@ -203,7 +203,7 @@ export class TestLeader {
     log.beginLeaderEpoch((this.partition?.log.leaderEpoch ?? 0) + 1, this.now);
     this.#write(log.takeBatch()!.entries);
     log.advance(log.logEnd, () => {});
-    this.partition = new PartitionLeader(log, this.#options);
+    this.partition = new PartitionLeader(log, { leaseGraceMs: 0, ...this.#options });
     this.#perform(this.partition.becomeLeader(this.now, this.doubtMs));
   }
 

@@ -159,7 +159,10 @@ export class NaivePartition {
   }
 
   #leave({ group, isFirst, leases }: NonNullable<IEntry['leases']>): void {
-    const { left } = this.#live(group ?? 0);
+    if (!group) {
+      return;
+    }
+    const { left } = this.#live(group);
     if (isFirst) {
       left.clear();
     }

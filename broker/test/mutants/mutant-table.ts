@@ -4,6 +4,7 @@ import { deletionMutants } from './deletion-mutants.ts';
 import { diagnosisMutants } from './diagnosis-mutants.ts';
 import { featureMutants } from './feature-mutants.ts';
 import { filterMutants } from './filter-mutants.ts';
+import { gracePeriodMutants } from './grace-period-mutants.ts';
 import { keyRateMutants } from './key-rate-mutants.ts';
 import { logRollbackMutants } from './log-rollback-mutants.ts';
 import type { Mutant } from './mutant.ts';
@@ -226,8 +227,8 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'cluster: a new leader ignores leases that were handed over',
-    find: 'for (const group of this.leader.state.leasing)',
-    replace: 'for (const group of [...this.leader.state.leasing].slice(0, 0))',
+    find: 'for (const group of this.leader.state.handover.groups)',
+    replace: 'for (const group of [...this.leader.state.handover.groups].slice(0, 0))',
     killer: { test: 'scenarios/cluster-scenarios.gate' },
   },
   {
@@ -304,4 +305,5 @@ export const mutants: readonly Mutant[] = [
   ...catchUpMutants,
   ...noticeMutants,
   ...topicDedupMutants,
+  ...gracePeriodMutants,
 ];

@@ -480,7 +480,7 @@ export class Simulation {
       ends: () => this.#check(),
       started: ({ boots }) => {
         if (isStandalone) {
-          this.ledger.nodeStarted(boots);
+          this.ledger.nodeStarted(boots, this.time.now);
         }
       },
       // With a single replica, an entry is committed as soon as it is stored.
@@ -597,7 +597,7 @@ export class Simulation {
     );
     if (before?.record.leaderEpoch !== leaderEpoch) {
       this.count('leader change');
-      this.ledger.leaderChanged();
+      this.ledger.leaderChanged(partition, leaderEpoch, this.time.now);
     }
     // Outdated records are untrue, and may even give an epoch to a second leader.
     if (

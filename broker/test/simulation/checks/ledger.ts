@@ -8,6 +8,7 @@ import {
   type NaiveQueue,
 } from '../models/naive-queue.ts';
 import { scheduledPayload } from '../models/naive-schedules.ts';
+import { GracePeriodCheck } from './grace-period-check.ts';
 import { type Granted, KeyRateCheck } from './key-rate-check.ts';
 import { positionOf, type Send, SendLedger } from './send-ledger.ts';
 
@@ -32,8 +33,16 @@ interface Lease {
   readonly leasedAt: number;
   /** Number of seeks of the subscription before the delivery. */
   readonly moves: number;
+  /** Whether a clean stop of a standalone node keeps the lease. */
+  readonly outlivesNode: boolean;
   until: number;
   isOver: boolean;
+}
+
+/** A receive and its response. Without `leaseMs`, the queue's lease time applies. */
+interface Receive extends Granted {
+  readonly leaseMs: number | undefined;
+  readonly outlivesNode?: boolean | undefined;
 }
 
 /** A confirmed pause, with the catalog offset of its definition. */
@@ -77,6 +86,7 @@ export class Ledger extends SendLedger {
   #allUnseenUntil = 0;
   readonly #messages = new Map<NaiveMessage, MessageRecord>();
   readonly #keyRates = new KeyRateCheck();
+  readonly #grace = new GracePeriodCheck();
   readonly #leases = new Map<string, Lease>();
   /** Queues for which the response to a receive was lost during this boot. */
   readonly #forgotten = new Set<string>();
@@ -107,7 +117,8 @@ export class Ledger extends SendLedger {
    * Records a start of a standalone node. Its earlier leases are gone, but their tokens may still
    * be used.
    */
-  nodeStarted(boot: number): void {
+  nodeStarted(boot: number, at: number): void {
+    this.#grace.termBegan({ term: boot, at });
     this.#boot = boot;
     this.#bootedAt = this.tick();
     for (const queue of this.#forgotten) {
@@ -117,7 +128,8 @@ export class Ledger extends SendLedger {
   }
 
   /** Records a leader change in any partition. The old leader's leases may be forgotten. */
-  leaderChanged(): void {
+  leaderChanged(partition: number, leaderEpoch: number, at: number): void {
+    this.#grace.termBegan({ partition, term: leaderEpoch, at });
     this.#allUnseenUntil = this.tick();
   }
 
@@ -141,16 +153,9 @@ export class Ledger extends SendLedger {
     }
   }
 
-  /** Checks the response to a receive. Without `leaseMs`, the queue's lease time applies. */
-  delivered(
-    queue: string,
-    deliveries: readonly Delivery[],
-    {
-      askedAt,
-      now,
-      leaseMs,
-    }: { readonly askedAt: number; readonly now: number; readonly leaseMs: number | undefined },
-  ): void {
+  /** Checks the response to a receive. */
+  delivered(queue: string, deliveries: readonly Delivery[], receive: Receive): void {
+    const { askedAt, now, leaseMs } = receive;
     this.checkKeyLimit(deliveries);
     const lastFresh = new Map<number, number>();
     for (const delivery of deliveries) {
@@ -163,7 +168,7 @@ export class Ledger extends SendLedger {
         this.#checkLeft(found, delivery, leasedAt);
         this.#checkPause(found.queue, delivery, askedAt, leaseMs);
       }
-      if (!this.#deliveredOne(queue, delivery, askedAt, now, leasedAt)) {
+      if (!this.#deliveredOne(queue, delivery, receive, leasedAt)) {
         continue;
       }
       const [partition, fresh] = positionOf(delivery.id);
@@ -182,8 +187,7 @@ export class Ledger extends SendLedger {
   #deliveredOne(
     queue: string,
     delivery: Delivery,
-    askedAt: number,
-    now: number,
+    { askedAt, now, outlivesNode = false }: Receive,
     leasedAt: number,
   ): boolean {
     this.checks += 1;
@@ -220,6 +224,7 @@ export class Ledger extends SendLedger {
       ...found,
       attempt,
       ...reported,
+      outlivesNode,
       until: delivery.leaseUntil,
       isOver: false,
     };
@@ -592,13 +597,13 @@ export class Ledger extends SendLedger {
     }
   }
 
-  #isHeld({ id, isOver, term, until, leasedAt, queue }: Lease, now: number): boolean {
-    return (
-      !isOver &&
-      !isVoid(queue, leasedAt) &&
-      term === this.#currentTerm(id) &&
-      until > now + this.skewMs
-    );
+  #isHeld(lease: Lease, now: number): boolean {
+    return this.#isRunning(lease, now) && lease.term === this.#currentTerm(lease.id);
+  }
+
+  /** Whether the consumer still runs the job, even if the lease's leader has ended. */
+  #isRunning({ isOver, until, leasedAt, queue }: Lease, now: number): boolean {
+    return !isOver && !isVoid(queue, leasedAt) && until > now + this.skewMs;
   }
 
   #checkReturned({ id, attempt, message: { attempts, deaths } }: Lease): void {
@@ -615,6 +620,12 @@ export class Ledger extends SendLedger {
       // A ZooKeeper that has gone back may name the term of an old lease as the current one.
       if (this.#isHeld(lease, now) && lease.term >= this.#termOf(token)) {
         this.report('leased twice', `${id} is delivered at ${now} and leased until ${lease.until}`);
+      }
+
+      const isOfEarlierTerm = this.#isRunning(lease, now) && lease.term < this.#termOf(token);
+      const mayBeKept = isOfEarlierTerm && (lease.outlivesNode || this.#rules !== undefined);
+      if (mayBeKept && this.#grace.isProtected(positionOf(id)[0], lease.term, now)) {
+        this.report('leased twice', `${id} is delivered at ${now}, within the grace period`);
       }
     }
   }

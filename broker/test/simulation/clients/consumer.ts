@@ -80,7 +80,7 @@ export class Consumer implements Participant {
       const deliveries = await this.#world.call(what, (router) =>
         this.#kind.calls(router).receive(actor, queue, request, controller.signal),
       );
-      ledger.delivered(queue, deliveries, { askedAt, now: time.now, leaseMs: request.leaseMs });
+      ledger.delivered(queue, deliveries, { ...request, askedAt, now: time.now });
       // A recreated queue owes nothing to consumers that waited on the deleted one.
       const isSame = register.removals(queue) === removals;
       const waited = isSame && request.waitMs > 0 && !controller.signal.aborted;

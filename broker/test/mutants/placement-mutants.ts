@@ -1,7 +1,26 @@
 import type { Mutant } from './mutant.ts';
 
-/** Bugs in the controller's choice and order of moves. */
+/** Bugs in the controller's elections, and in its choice and order of moves. */
 export const placementMutants: readonly Mutant[] = [
+  {
+    name: 'election backoff: planned leader changes count',
+    find: 'const suspicions = earlierSuspicions(view, partition);',
+    replace: `const { at = -Infinity, inARow = 0 } = view.leadership.get(partition) ?? {};
+      const suspicions = Array.from({ length: inARow + 1 }, () => ({ at }));`,
+    killer: { test: 'replication/scenarios.test' },
+  },
+  {
+    name: 'election backoff: a suspected leader is always replaced at once',
+    find: 'this.#known.suspicions.set(partition, isInARow ? [...earlier, suspicion] : [suspicion]);',
+    replace: 'void [isInARow, suspicion];',
+    killer: { test: 'replication/scenarios.test' },
+  },
+  {
+    name: 'election backoff: crashes count',
+    find: '&& !isGone(record, view.nodes)',
+    replace: '&& (!isGone(record, view.nodes) || leaderEpoch > 0)',
+    killer: { test: 'controller/suspected-nodes.test' },
+  },
   {
     name: 'placement: a move waits for a dead node that is drained',
     find: 'if (view.drainingSince.has(node)) { return 0; }',

@@ -1,4 +1,5 @@
 import { controllerSettings } from '../../core/cluster/controller/controller-view.ts';
+import { proposeChosenLeader } from '../../core/cluster/controller/elect-leader.ts';
 import { beginMove } from '../../core/cluster/controller/move-replicas.ts';
 import { Random } from '../simulation/random.ts';
 import type { CoordinatorState } from './model-coordinator.ts';
@@ -45,6 +46,7 @@ export class ReplicaScenario implements ScenarioWorld {
     { pattern: 'lose answers of coordinator', run: () => this.#loseResponses(1) },
     { pattern: 'lose no answers', run: () => this.#loseResponses(0) },
     { pattern: 'move to MANY', run: (names) => this.#move(names!.split(' ')) },
+    { pattern: 'give lead to NODE', run: (name) => this.#giveLead(name!) },
     { pattern: 'back coordinator up', run: () => this.#backUp() },
     { pattern: 'restore coordinator', run: () => this.#built.coordinator.restore(this.#backup!) },
     { pattern: 'expect quarantine', run: () => this.#expectQuarantine() },
@@ -177,6 +179,18 @@ export class ReplicaScenario implements ScenarioWorld {
       beginMove(this.#built.versioned, target, 'an operator moves'),
       undefined,
     );
+  }
+
+  /** Changes the leader as `cluster lead` does, and waits until the new one serves. */
+  #giveLead(name: string): void {
+    const { coordinator, versioned } = this.#built;
+    const live = coordinator.now.nodes.get(name)!;
+    const proposal = proposeChosenLeader(versioned, name, live, `lead ${versioned.version}`);
+    if (proposal === undefined) {
+      throw new ScenarioError(`${name} is not in sync`);
+    }
+    coordinator.propose(0, proposal, undefined);
+    this.#wait(() => this.#built.servingLeader?.name === name);
   }
 
   #roleOf(name: string | undefined): string | undefined {

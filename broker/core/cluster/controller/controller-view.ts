@@ -1,5 +1,5 @@
 import { replacedAfterMs } from '../../../../proto/shared/replica-catch-up.ts';
-import type { VersionedRecord } from '../replica/partition-record.ts';
+import type { PartitionRecord, VersionedRecord } from '../replica/partition-record.ts';
 import type { Proposal } from '../replica/replica-inputs-and-effects.ts';
 import type { LiveNode, LogReport } from './elect-leader.ts';
 import type { Zones } from './zones.ts';
@@ -33,8 +33,8 @@ export const controllerSettings = {
   /** Limit of partitions that return to their preferred leader at the same time. */
   preferredMax: 8,
   /**
-   * Minimum time since a partition's last election before an unreachable or stuck leader is
-   * replaced. Each election in a row doubles it.
+   * Minimum time between two elections of a partition that replace an unreachable or stuck leader.
+   * Each such election in a row doubles it.
    */
   suspicionBackoffMs: 500,
   /** A node's report of trouble is ignored when it is older than this. */
@@ -86,12 +86,19 @@ export interface NodeReport {
 }
 
 /**
- * When a partition's leader last changed, and how many changes came in quick succession. Used for
- * backoff.
+ * When a partition's leader last changed, and how many changes came in quick succession. They
+ * delay the return to the preferred leader, but never the replacement of a failed one.
  */
 export interface LeaderChanges {
   readonly at: number;
   readonly inARow: number;
+}
+
+/** A decision to replace a leader that was unreachable or stuck, but still registered. */
+export interface Suspicion {
+  readonly at: number;
+  /** The record that names the suspected leader. */
+  readonly record: PartitionRecord;
 }
 
 /**
@@ -123,6 +130,8 @@ export interface ControllerView {
   /** Partition → live node whose replica is paused now → when this controller first saw that. */
   readonly pausedSince: ReadonlyMap<number, ReadonlyMap<string, number>>;
   readonly leadership: ReadonlyMap<number, LeaderChanges>;
+  /** Partition → this controller's latest suspicions in a row, the oldest first. */
+  readonly suspicions: ReadonlyMap<number, readonly Suspicion[]>;
   /** Partition → when this controller first saw its latest move. */
   readonly movingSince: ReadonlyMap<number, number>;
   /** When this controller last saw a move end. Negative infinity if it has seen none. */

@@ -6,14 +6,14 @@ import {
   controllerSettings,
   type LeaderChanges,
   type NodeReport,
+  type Suspicion,
 } from './controller-view.ts';
 import { PausedReplicaTimers } from './paused-replica-timers.ts';
 import { reconcile } from './reconcile.ts';
+import { earlierSuspicions } from './suspected-nodes.ts';
 import type { Zones } from './zones.ts';
 
-/**
- * A leader change within this time of the previous one increases the partition's election backoff.
- */
+/** Two leader changes, or two suspicions, are in a row if less than this time is between them. */
 const disturbanceMs = 60_000;
 
 /**
@@ -38,6 +38,7 @@ export class Controller {
     liveSince: new Map<string, number>(),
     drainingSince: new Map<string, number>(),
     leadership: new Map<number, LeaderChanges>(),
+    suspicions: new Map<number, readonly Suspicion[]>(),
     movingSince: new Map<number, number>(),
     movedAt: Number.NEGATIVE_INFINITY,
     chosenAt: new Map<number, number>(),
@@ -154,7 +155,23 @@ export class Controller {
       zones: this.#zones,
       nonce: `${this.#name}:${this.#rounds}`,
     };
-    return reconcile({ ...observed, pausedSince: this.#pauses.update(observed, now) }, now);
+    const view = { ...observed, pausedSince: this.#pauses.update(observed, now) };
+    const decisions = reconcile(view, now);
+
+    for (const { partition, reason } of decisions) {
+      if (reason === 'suspicion') {
+        this.#countSuspicion(view, partition, now);
+      }
+    }
+    return decisions;
+  }
+
+  /** Increases a partition's election backoff. Repeated proposals in one epoch count once. */
+  #countSuspicion(view: ControllerView, partition: number, now: number): void {
+    const earlier = earlierSuspicions(view, partition);
+    const isInARow = earlier.some(({ at }) => now - at < disturbanceMs);
+    const suspicion = { at: now, record: view.records.get(partition)!.record };
+    this.#known.suspicions.set(partition, isInARow ? [...earlier, suspicion] : [suspicion]);
   }
 
   /** Starts counting the downtime for nodes that were already down when this controller began. */

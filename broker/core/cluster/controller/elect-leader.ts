@@ -73,7 +73,10 @@ export function needsLeader(record: PartitionRecord, nodes: LiveNodes): boolean 
 }
 
 /** Whether the partition's leader process is no longer registered with the coordinator. */
-function isGone({ leader, leaderIncarnation }: PartitionRecord, nodes: LiveNodes): boolean {
+export function isGone(
+  { leader, leaderIncarnation }: PartitionRecord,
+  nodes: ReadonlyMap<string, Pick<LiveNode, 'incarnation'>>,
+): boolean {
   return leader !== undefined && nodes.get(leader)?.incarnation !== leaderIncarnation;
 }
 

@@ -123,4 +123,106 @@ test('a leader that reports that it cannot commit is replaced, with backoff', ()
   }
 });
 
+const three = ['n1', 'n2', 'n3'];
+const leaderOf = (world: ClusterModel) => world.records.get(0)!.record.leader!;
+const followersOf = (world: ClusterModel) => three.filter((node) => node !== leaderOf(world));
+
+/** Reports that nobody reaches the leader of partition 0. */
+function reportLostLeader(world: ClusterModel): void {
+  const logs = new Map([[0, { lastEpoch: 1, end: 1 }]]);
+  for (const node of followersOf(world)) {
+    world.report(node, { unreachable: new Set([leaderOf(world)]), logs });
+  }
+}
+
+/** Cuts off the leader of partition 0 until it is replaced, and returns the time until then. */
+function msUntilReplaced(world: ClusterModel): number {
+  const since = world.now;
+  reportLostLeader(world);
+  while (!world.reasons().includes('suspicion 0')) {
+    world.now += 100;
+    assert.ok(world.now - since <= minute, 'the leader is never replaced');
+    reportLostLeader(world);
+  }
+  for (const node of three) {
+    world.report(node, {});
+  }
+  world.catchUp();
+  return world.now - since;
+}
+
+const restart = (world: ClusterModel, node: string) =>
+  world.live(node, { incarnation: `${node} of ${world.now}` });
+
+/** The ways to change the leader of partition 0 that must not delay a later election. */
+const harmlessChanges: Record<string, (world: ClusterModel) => void> = {
+  'choices of an operator': (world) => world.choose(0, followersOf(world)[0]!),
+  'drains and returns to the preferred leader': (world) => {
+    const node = leaderOf(world);
+    world.live(node, { isDraining: true });
+    world.round();
+    world.live(node);
+    world.round(6_000);
+  },
+  'ended sessions': (world) => {
+    restart(world, leaderOf(world));
+    world.round();
+  },
+  'crashes that the followers notice first': (world) => {
+    const node = leaderOf(world);
+    msUntilReplaced(world);
+    restart(world, node);
+  },
+};
+
+for (const [name, change] of Object.entries(harmlessChanges)) {
+  test(`a lost leader is replaced at once after seven ${name}`, () => {
+    const world = createClusterModel(three);
+    const { leaderEpoch } = world.records.get(0)!.record;
+    for (let changes = 0; changes < 7; changes++) {
+      world.round(100);
+      change(world);
+      world.catchUp();
+    }
+    assert.ok(world.records.get(0)!.record.leaderEpoch >= leaderEpoch + 7);
+    assert.is(msUntilReplaced(world), 0);
+  });
+}
+
+test('each wrong suspicion doubles the backoff, and planned changes between them do not alter it', () => {
+  const world = createClusterModel(three);
+  const waits = Array.from({ length: 5 }, () => {
+    world.choose(0, 'n1');
+    return msUntilReplaced(world);
+  });
+  assert.equal(waits, [0, 500, 1_000, 2_000, 4_000]);
+});
+
+test('the backoff starts again after a minute without suspicion, and with a new controller', () => {
+  const world = createClusterModel(three);
+  const threeWaits = () => Array.from({ length: 3 }, () => msUntilReplaced(world));
+  threeWaits();
+  world.now += minute;
+  assert.equal(threeWaits(), [0, 500, 1_000]);
+  world.newController();
+  world.decide();
+  assert.equal(threeWaits(), [0, 500, 1_000]);
+});
+
+test('an election that the coordinator did not store is proposed again at once, and counts once', () => {
+  const world = createClusterModel(three);
+  reportLostLeader(world);
+  for (let tries = 0; tries < 5; tries++) {
+    assert.ok(world.decide().some(({ partition }) => partition === 0));
+  }
+  assert.equal([msUntilReplaced(world), msUntilReplaced(world)], [0, 500]);
+});
+
+test('a leader whose session has ended is replaced during the backoff', () => {
+  const world = createClusterModel(three);
+  msUntilReplaced(world);
+  world.nodes.delete(leaderOf(world));
+  assert.ok(world.reasons().includes('election 0'));
+});
+
 test.run();

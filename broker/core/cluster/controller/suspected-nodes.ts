@@ -2,8 +2,8 @@ import { lacksDiskSpace, limits } from '../../../../proto/limits.ts';
 import { catalogPartition } from '../../../../proto/log/partition-hash.ts';
 import { backoffMs } from '../../backoff.ts';
 import { isMember, type PartitionRecord } from '../replica/partition-record.ts';
-import type { ControllerView, NodeReport } from './controller-view.ts';
-import type { LiveNode, LiveNodes } from './elect-leader.ts';
+import type { ControllerView, NodeReport, Suspicion } from './controller-view.ts';
+import { isGone, type LiveNode, type LiveNodes } from './elect-leader.ts';
 import { isInMinority, peerGroups, type Zones } from './zones.ts';
 
 const longestBackoffMs = 60_000;
@@ -125,13 +125,24 @@ function isDeadlockedPair(
  * Whether a partition's election backoff is over. Without it, the halves of a split network would
  * lead in turns.
  */
-function isCalm({ leadership, settings }: ControllerView, partition: number, now: number): boolean {
-  const changes = leadership.get(partition);
-  if (changes === undefined) {
+function isCalm(view: ControllerView, partition: number, now: number): boolean {
+  const suspicions = earlierSuspicions(view, partition);
+  const last = suspicions.at(-1);
+  if (last === undefined) {
     return true;
   }
-  return (
-    now - changes.at >= backoffMs(settings.suspicionBackoffMs, changes.inARow, longestBackoffMs)
+  const { suspicionBackoffMs } = view.settings;
+  return now - last.at >= backoffMs(suspicionBackoffMs, suspicions.length - 1, longestBackoffMs);
+}
+
+/**
+ * Returns the suspicions of earlier leaders that count towards a partition's election backoff. A
+ * suspicion stops counting when the session of that leader ends, because it was correct.
+ */
+export function earlierSuspicions(view: ControllerView, partition: number): Suspicion[] {
+  const { leaderEpoch } = view.records.get(partition)!.record;
+  return (view.suspicions.get(partition) ?? []).filter(
+    ({ record }) => record.leaderEpoch < leaderEpoch && !isGone(record, view.nodes),
   );
 }
 

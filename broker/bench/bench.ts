@@ -3,9 +3,10 @@
 import { existsSync, statfsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { parseArgs } from 'node:util';
-import { failover, forward, partitions } from './cluster.bench.ts';
+import { forward, outages, partitions } from './cluster.bench.ts';
 import { cure } from './cure.bench.ts';
 import { distance, stores } from './distance.bench.ts';
+import { failover } from './failover.bench.ts';
 import { failures } from './failures.bench.ts';
 import { features } from './features.bench.ts';
 import { growth } from './growth.bench.ts';
@@ -50,11 +51,12 @@ const longBenchmarks: readonly Benchmark[] = [
   growth,
   overload,
   smallCluster,
+  failover,
 ];
 /** The benches for `--cluster`. */
 const clusterBenchmarks: readonly Benchmark[] = [
   forward,
-  failover,
+  outages,
   partitions,
   cure,
   clusterPeers,
@@ -71,8 +73,8 @@ const usage = [
   'With --cluster, which needs ZooKeeper and Java from Debian:',
   ...clusterBenchmarks.map(lineOf),
   '  --seconds N       duration of each measurement (default 4)',
-  '  --rounds N        rounds of peers, steady, stores and distance (default 5)',
-  '  --only PATTERN    the rows of peers, steady, stores, distance, topics, failover, limits or features whose title matches, such as "one send, (Chasqui|Redis)"',
+  '  --rounds N        rounds of peers, steady, stores, distance and failover (default 5)',
+  '  --only PATTERN    the rows of peers, steady, stores, distance, topics, failover, outages, limits or features whose title matches, such as "one send, (Chasqui|Redis)"',
   '  --against DIR     a built checkout of another commit, as one more side of peers, steady, distance and topics',
   '  --profile DIR     CPU profiles of nodes and client',
   '  --megabytes N     the backlog of growth (default 1000)',

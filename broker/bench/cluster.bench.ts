@@ -58,57 +58,36 @@ const targets = { killed: 3, frozen: 11 };
 /** The bench fails if a partition refuses sends for this long. */
 const timeoutMs = 30_000;
 
-interface Failure {
-  readonly who: string;
-  readonly how: keyof typeof targets;
-  readonly zones?: readonly string[];
-  isVictim(node: Cluster['nodes'][number], cluster: Cluster): boolean;
-}
-
-const isController: Failure['isVictim'] = ({ name }, { controller }) => name === controller;
-const isFirstOtherNode: Failure['isVictim'] = (node, cluster) =>
-  node === cluster.nodes.find((other) => !isController(other, cluster));
-
-/**
- * A killed node's connections close at once, those of a frozen node stay open. A controller must be
- * replaced first.
- */
-const failures = (['killed', 'frozen'] as const).flatMap((how): Failure[] => [
-  { who: 'a node', how, isVictim: isFirstOtherNode },
-  { who: 'the controller', how, isVictim: isController },
-  {
-    who: 'a zone with two of five nodes',
-    how,
-    zones: ['a', 'a', 'b', 'b', 'c'],
-    isVictim: isInLostZone,
-  },
-]);
+/** The zones of the five nodes. */
+const zones = ['a', 'a', 'b', 'b', 'c'];
+/** A killed node's connections close at once, those of a frozen node stay open. */
+const failures = ['killed', 'frozen'] as const;
+type Failure = (typeof failures)[number];
 
 /**
  * Chooses a zone of two nodes: that of the controller, unless the controller is alone in its zone.
  */
 function isInLostZone({ zone }: Cluster['nodes'][number], cluster: Cluster): boolean {
-  const controller = cluster.nodes.find((node) => isController(node, cluster))!;
+  const controller = cluster.nodes.find(({ name }) => name === cluster.controller)!;
   return zone === (controller.zone === 'b' ? 'b' : 'a');
 }
 
-export const failover: Benchmark = {
-  name: 'failover',
-  asks: 'How long clients wait after a leader is killed or frozen, a disk gets slow, a link is cut, or a machine or a zone is lost',
+export const outages: Benchmark = {
+  name: 'outages',
+  asks: 'How long clients wait after a disk gets slow, a link is cut, or a machine or a zone is lost',
   async run(scale) {
-    const processes = await failProcesses(scale);
+    const processes = await failZonesAndDisks(scale);
     const { table, remarks, durability } = await measureCuts(scale);
     return { ...processes, table, remarks, durability: { ...processes.durability, ...durability } };
   },
 };
 
-function failProcesses(scale: Scale): Promise<BenchResult> {
+function failZonesAndDisks(scale: Scale): Promise<BenchResult> {
   return withBenchZooKeeper(async (ensemble) => {
     const findings: Finding[] = [];
     let durability = {};
-    for (const [index, failure] of failures.entries()) {
-      const { who, how, zones } = failure;
-      const title = `${who} ${how}`;
+    for (const [index, how] of failures.entries()) {
+      const title = `a zone with two of five nodes ${how}`;
       if (scale.only?.test(title) === false) {
         continue;
       }
@@ -122,7 +101,7 @@ function failProcesses(scale: Scale): Promise<BenchResult> {
         zones,
       );
       durability = cluster.durability;
-      const value = median(await measureOutages(cluster, failure));
+      const value = median(await measureOutages(cluster, how));
       findings.push({ what: `${title}: median outage`, value, unit: 's', atMost: targets[how] });
     }
     findings.push(...(await measureSlowDisks(scale, ensemble)));
@@ -131,14 +110,14 @@ function failProcesses(scale: Scale): Promise<BenchResult> {
 }
 
 /**
- * Makes nodes fail and sends single messages to the partitions that they led, through the other
+ * Makes a zone fail and sends single messages to the partitions that it led, through the other
  * nodes. Returns the outages in seconds. An outage ends when a message that was sent after the
  * failure is confirmed.
  */
-async function measureOutages(cluster: BenchBroker, { isVictim, how }: Failure) {
+async function measureOutages(cluster: BenchBroker, how: Failure) {
   const queues = await queuePerPartition(cluster);
   const map = await inSync(cluster.client);
-  const victims = map.nodes.filter((node) => isVictim(node, map)).map(({ name }) => name);
+  const victims = map.nodes.filter((node) => isInLostZone(node, map)).map(({ name }) => name);
   const urls = cluster.processes
     .filter(({ name }) => !victims.includes(name))
     .map(({ url }) => url);

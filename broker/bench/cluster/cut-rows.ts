@@ -1,4 +1,4 @@
-// The rows of the failover benchmark that need network namespaces.
+// The rows of the benchmark `outages` that need network namespaces.
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from '../../../tui/client/client.ts';

@@ -1,4 +1,4 @@
-// The rows of the failover benchmark in which one node's disk becomes slow.
+// The rows of the benchmark `outages` in which one node's disk becomes slow.
 import { join } from 'node:path';
 import type { ZooKeeperEnsemble } from '../../test/rig/cluster/with-zookeeper.ts';
 import { missingSlowDisks, SlowDisk } from '../../test/rig/disks/slow-disk.ts';

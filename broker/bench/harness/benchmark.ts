@@ -4,7 +4,7 @@ export interface Scale {
   readonly seconds: number;
   /** The number of rounds when setups take turns. The best round counts. */
   readonly rounds: number;
-  /** The number of rounds in `peers`, `steady`, `stores` and `distance`. */
+  /** The number of rounds in `peers`, `steady`, `stores`, `distance` and `failover`. */
   readonly peerRounds: number;
   /**
    * The number of queues that `send` spreads messages over, and of devices in `mqtt`. It also sizes
@@ -22,8 +22,8 @@ export interface Scale {
   /** The number of messages sent before measuring, so that client and node run compiled code. */
   readonly warmUp: number;
   /**
-   * Chooses the rows of `peers`, `steady`, `stores`, `distance`, `topics` and `failover` by their
-   * titles, and the cases of `limits` and `features` by their names.
+   * Chooses the rows of `peers`, `steady`, `stores`, `distance`, `topics`, `failover` and `outages`
+   * by their titles, and the cases of `limits` and `features` by their names.
    */
   readonly only?: RegExp | undefined;
   /** The other built checkouts that `peers`, `steady`, `distance` and `topics` measure too. */

@@ -8,10 +8,10 @@ export const gracePeriodMutants: readonly Mutant[] = [
     killer: { simulator: 'cluster' },
   },
   {
-    name: 'grace period: a clean stop also counts for the crash after it',
+    name: 'grace period: a hand-over also counts for the crash after it',
     find: 'this.wasComplete = this.isComplete; this.isComplete = false;',
     replace: 'this.wasComplete = this.isComplete;',
-    killer: { simulator: 'standalone' },
+    killer: { test: 'scenarios/cluster-scenarios.gate' },
   },
   {
     name: 'grace period: a receive is not held',

@@ -152,6 +152,12 @@ for (const stop of [undefined, 'single', 'member'] as const) {
   });
 }
 
+test('a stop without leases ends although its replicas are gone', () => {
+  const leader = createLeader();
+  leader.slowDown();
+  assert.equal(leader.ask({ type: 'handOver', stop: 'member' }), { type: 'done', count: 0 });
+});
+
 test('a complete hand-over counts only for the next leader', () => {
   const leader = createLeader();
   leader.send({});

@@ -82,14 +82,16 @@ export class LeaseHandover extends LeaderPart {
     }
     this.#appendRateWindows();
     this.#appendKeyWindows(withLeases);
+    const leasesEnd = log.logEnd;
     // During the grace period, workers may have leases that this leader does not know yet.
     if (count === running && !this.#grace.isRunning) {
       this.#appendCompletion();
     }
 
     // Uncommitted acks count too. Their leases are not logged, so the next leader would deliver
-    // these messages again.
-    const last = log.logEnd - 1;
+    // these messages again. A stop does not wait for the completion, which only saves time: the last
+    // node of a stopping cluster could never commit it.
+    const last = (stop === undefined ? log.logEnd : leasesEnd) - 1;
     if (last < log.highWatermark) {
       this.leader.done(id, count);
       return;

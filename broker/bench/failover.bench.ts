@@ -30,14 +30,14 @@ type Session = Awaited<ReturnType<typeof logIn>>;
 
 interface Failure extends Omit<MeasuredFailure, 'rounds'> {
   /** Prepares the broker, makes a node fail, and starts that node again. */
-  round(broker: BenchBroker, session: Session): Promise<RoundResult>;
+  round(broker: BenchBroker, session: Session): ReturnType<typeof measureRound>;
 }
 
 interface LeaderFailure {
   /** A killed node's connections close at once. Those of a frozen node stay open. */
   readonly how: 'killed' | 'frozen';
   readonly isController?: boolean;
-  /** The number of planned leader changes just before the failure. */
+  /** The least number of planned leader changes just before the failure. */
   readonly changes?: number;
 }
 
@@ -70,13 +70,14 @@ const singleNodeCrash: Failure = {
     measureRound({ nodes: [url], token, queues, fail: () => killAndStart(processes[0]!) }),
 };
 
-function failLeader({ how, isController = false, changes = 0 }: LeaderFailure): Failure['round'] {
+function failLeader({ how, isController = false, changes = 1 }: LeaderFailure): Failure['round'] {
   return async ({ processes }, { client, token }) => {
     const { controller } = await inSync(client);
     const victim = processes.find(({ name }) => (name === controller) === isController)!;
     const others = processes.filter((node) => node !== victim);
 
-    // The lead alternates between two nodes, and ends on the victim.
+    // The lead alternates between two nodes, and ends on the victim. That makes the victim the
+    // preferred leader, so the controller leaves the lead there.
     for (let left = changes; left >= 0; left--) {
       const { name } = left % 2 === 0 ? victim : others[0]!;
       await waitUntil(`${name} leads`, () => client.moveLeader(partition, name).then(() => true));
@@ -87,6 +88,11 @@ function failLeader({ how, isController = false, changes = 0 }: LeaderFailure): 
       nodes: [victim, ...others].map(({ url }) => url),
       token,
       queues,
+      async hasRoles() {
+        const now = await client.cluster();
+        const { leader } = now.partitions.find((each) => each.partition === partition)!;
+        return leader === victim.name && now.controller === controller;
+      },
       fail: () => (how === 'frozen' ? victim.freeze() : victim.end('SIGKILL')),
     });
     // A frozen node is killed too. If it resumed, the election backoff would delay the next round.
@@ -119,6 +125,10 @@ async function measureOn(
     const rounds: RoundResult[] = [];
     while (rounds.length < scale.peerRounds) {
       const result = await round(broker, session);
+      if (result === undefined) {
+        scale.logProgress(`${title}: the roles changed too early, so the round is repeated`);
+        continue;
+      }
       rounds.push(result);
       const times = `send ${short(result.sendSeconds)} s, job ${short(result.jobSeconds)} s`;
       scale.logProgress(`${title}: ${times}, ${result.restarted} restarted`);
@@ -147,7 +157,7 @@ async function run(scale: Scale): Promise<BenchResult> {
     table: failoverTable(parts.flatMap(({ measured }) => measured)),
     remarks: [
       `The node that fails leads ${queues.length} queues. Each has two workers with a concurrency of 8, and ${jobsPerQueue} running jobs.`,
-      'Right after the failure, the SDK sends a small job to each queue. The times count from the failure, for the slowest queue.',
+      'Right after the failure, two clients send a small job to each queue. The times count from the failure, for the slowest queue.',
       'The nodes and the SDK have their default timers.',
     ],
     durability: parts[0]?.durability ?? {},

@@ -18,15 +18,17 @@ export interface RoundSetup {
   readonly token: string;
   /** Empty queues that the failing node leads. */
   readonly queues: readonly string[];
+  /** Whether the node still has its roles. The cluster may have moved a leader by itself. */
+  hasRoles?(): Promise<boolean>;
   /** Makes the node fail before it returns. The clients do not wait for its promise. */
   fail(): Promise<void> | void;
 }
 
 /** The result of a round. Times count from the failure, and are those of the slowest queue. */
 export interface RoundResult {
-  /** The time until a send that began right after the failure was confirmed. */
+  /** The time until the sends that began right after the failure were confirmed. */
   readonly sendSeconds: number;
-  /** The time until a worker started the job of that send. */
+  /** The time until a worker started a job of those sends. */
   readonly jobSeconds: number;
   /** The number of jobs that were running at the failure. */
   readonly running: number;
@@ -34,12 +36,18 @@ export interface RoundResult {
   readonly restarted: number;
 }
 
-/** Runs long jobs, makes the node fail, and sends one more job to each queue. */
-export async function measureRound(setup: RoundSetup): Promise<RoundResult> {
+/**
+ * Runs long jobs, makes the node fail, and sends more jobs to each queue. Returns undefined, without
+ * a failure, if the node has lost one of its roles.
+ */
+export async function measureRound(setup: RoundSetup): Promise<RoundResult | undefined> {
   const { nodes, token, queues } = setup;
   await using stack = new AsyncDisposableStack();
-  const newClient = async () => stack.use(await connect({ nodes, token, onOutage() {} }));
+  const newClient = async (addresses = nodes) =>
+    stack.use(await connect({ nodes: addresses, token, onOutage() {} }));
   const sender = await newClient();
+  // This client has not sent yet, so a healthy node may forward its call to the failed one.
+  const newSender = await newClient(nodes.toReversed());
   const jobs = new Jobs();
   for (let index = 0; index < workersPerQueue; index++) {
     const client = await newClient();
@@ -53,24 +61,33 @@ export async function measureRound(setup: RoundSetup): Promise<RoundResult> {
   }
   stack.defer(() => jobs.finish());
 
-  const send = (job: Job) => sender.queue(job.queue).send({ payload: job });
+  const finish = () => {
+    jobs.finish();
+    return waitUntil('all jobs are acked', () => areEmpty(sender, queues), patience);
+  };
+
   for (const queue of queues) {
     for (let number = 0; number < jobsPerQueue; number++) {
-      await send({ queue, number });
+      await send(sender, { queue, number });
     }
   }
   const running = queues.length * jobsPerQueue;
   await waitUntil('the long jobs run', () => jobs.longStarts.size === running, patience);
   await sleep(runningMs);
+  if ((await setup.hasRoles?.()) === false) {
+    await finish();
+    return undefined;
+  }
 
   const failedAt = performance.now();
   const failing = setup.fail();
-  const sending = Promise.all(queues.map((queue) => send({ queue })));
+  const sending = Promise.all(
+    queues.flatMap((queue) => [send(sender, { queue }), send(newSender, { queue })]),
+  );
   const [confirmedAt] = await Promise.all([sending.then(() => performance.now()), failing]);
   // A queue delivers its oldest ready job first, so a restart comes before the new job.
   await waitUntil('the new jobs start', () => jobs.startedAt.size === queues.length, patience);
-  jobs.finish();
-  await waitUntil('all jobs are acked', () => areEmpty(sender, queues), patience);
+  await finish();
 
   return {
     sendSeconds: (confirmedAt - failedAt) / 1000,
@@ -90,7 +107,7 @@ interface Job {
 class Jobs {
   /** Long job → the number of its starts. */
   readonly longStarts = new Map<string, number>();
-  /** Queue → when the job that was sent after the failure first started. */
+  /** Queue → when the first job that was sent after the failure started. */
   readonly startedAt = new Map<string, number>();
   readonly #finished = Promise.withResolvers<void>();
 
@@ -108,6 +125,10 @@ class Jobs {
   finish(): void {
     this.#finished.resolve();
   }
+}
+
+function send(client: Chasqui, job: Job): Promise<unknown> {
+  return client.queue(job.queue).send({ payload: job });
 }
 
 async function areEmpty(client: Chasqui, queues: readonly string[]): Promise<boolean> {

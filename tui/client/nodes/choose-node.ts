@@ -10,10 +10,15 @@ const headStartMs = 1_000;
 
 /**
  * The healthy addresses, one for each node. A failed node may be frozen, and trying it would cost
- * seconds. So failed addresses count only if none is healthy.
+ * seconds. So failed addresses count only if none is healthy, and addresses with an overdue probe
+ * only if no healthy one responds.
  */
 export function usableNodes(nodes: readonly RemoteNode[]): readonly RemoteNode[] {
   const healthy = nodes.filter((node) => !node.isDown && !node.isSpare);
+  const responsive = healthy.filter((node) => !node.health.isOverdue);
+  if (responsive.some((node) => node.isReachable)) {
+    return responsive;
+  }
   return healthy.length > 0 ? healthy : nodes.filter((node) => node.isWorthTrying);
 }
 

@@ -5,9 +5,16 @@ import { sleep } from '../transport/timers.ts';
 const cooldown: Backoff = { baseMs: 500, maxMs: 10_000 };
 /** How long other nodes are preferred after a refusal. */
 const doubtMs = 5_000;
-/** How long a waiting call waits for a probe, as a number of short waits. */
-const steps = 4;
+/**
+ * How long a waiting call waits for a probe, as a number of short waits. A probe on a new connection
+ * needs two round trips, and each may take 600 ms.
+ */
+const steps = 5;
 const stepMs = 250;
+/** Other nodes are preferred once a probe has been open for this long. */
+const overdueMs = 500;
+/** The shortest time between two probes of a node that no call waits for. */
+const precautionEveryMs = 2_000;
 
 /**
  * The client's own judgement of one node, from the outcomes of calls and from one probe that all
@@ -32,6 +39,7 @@ export class NodeHealth {
   #refusedAt: number | undefined;
   /** The running probe. It resolves with whether the node has responded. */
   #probing: Promise<boolean> | undefined;
+  #probedAt = Number.NEGATIVE_INFINITY;
 
   /**
    * `askReady` sends the probe. `onChange` is called at each failure, and at the first response
@@ -54,6 +62,12 @@ export class NodeHealth {
   /** Whether the node has just refused a call that another node may serve. */
   get isRefusing(): boolean {
     return this.#refusedAt !== undefined && performance.now() - this.#refusedAt < doubtMs;
+  }
+
+  /** Whether the node has not responded to anything since a probe that is now overdue. */
+  get isOverdue(): boolean {
+    const isSilent = this.#probing !== undefined && this.#lastSeenAt < this.#probedAt;
+    return isSilent && performance.now() - this.#probedAt >= overdueMs;
   }
 
   refused(): void {
@@ -95,15 +109,30 @@ export class NodeHealth {
   }
 
   /**
-   * Watches the node while a call waits. A slow call proves nothing, so the node is probed after
-   * each `quietMs` without any response. Calls back once if the probe gets none either. Returns a
-   * function that stops watching.
+   * Probes a node that has not responded for `quietMs`, although no call waits for it. The node
+   * counts as down if the probe fails.
    */
-  watch(quietMs: number, onSilence: () => void): () => void {
+  async probeAsPrecaution(quietMs: number): Promise<void> {
+    const now = performance.now();
+    if (now < this.#lastSeenAt + quietMs || now < this.#probedAt + precautionEveryMs) {
+      return;
+    }
+    if (!(await this.#probe()) && this.#lastSeenAt < now) {
+      this.failed('does not answer');
+    }
+  }
+
+  /**
+   * Watches the node while a call waits. A slow call proves nothing, so the node is probed after
+   * each `quietMs` without any response. Calls `onSlow` at each check, and `onSilence` once if the
+   * probe gets no response either. Returns a function that stops watching.
+   */
+  watch(quietMs: number, onSilence: () => void, onSlow?: () => void): () => void {
     let isOver = false;
     let timer: NodeJS.Timeout;
     const leftMs = () => this.#lastSeenAt + quietMs - performance.now();
     const check = async () => {
+      onSlow?.();
       const isResponsive = leftMs() > 0 || (await this.#respondsSoon());
       if (isOver) {
         return;
@@ -127,11 +156,16 @@ export class NodeHealth {
   }
 
   async #respondsSoon(): Promise<boolean> {
+    const begun = performance.now();
     const probing = this.#probe();
     // Wait in steps: if our own event loop was blocked, only one step is lost and the response is
     // still read.
     for (let step = 0; step < steps; step++) {
       const isResponsive = await Promise.race([probing, sleep(stepMs)]);
+      // The probe may need a new connection, and so take longer than other calls.
+      if (this.#lastSeenAt > begun) {
+        return true;
+      }
       if (isResponsive !== undefined) {
         return isResponsive;
       }
@@ -148,6 +182,7 @@ export class NodeHealth {
 
   async #ask(): Promise<boolean> {
     const wasDown = this.isDown;
+    this.#probedAt = performance.now();
     try {
       const { status } = await this.#askReady();
       this.#lastSeenAt = performance.now();

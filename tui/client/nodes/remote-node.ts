@@ -100,7 +100,8 @@ export class RemoteNode {
 
   /** Whether nothing speaks against giving the node a call. */
   get isFirstChoice(): boolean {
-    return this.isPreferred && this.isReachable && !this.isSpare && !this.health.isRefusing;
+    const { isRefusing, isOverdue } = this.health;
+    return this.isPreferred && this.isReachable && !this.isSpare && !isRefusing && !isOverdue;
   }
 
   /** Whether the last response named its broker. A proxy may remove that header. */

@@ -1,11 +1,14 @@
 import { mock } from 'node:test';
 import { longPatienceMs } from '../../../broker/test/rig/wait-until.ts';
-import { nextTick, unlessAborted } from '../transport/timers.ts';
+import { nextTick, sleep, unlessAborted } from '../transport/timers.ts';
 
 /** Advances the virtual clock. Callbacks and promises run after each step. */
 export type AdvanceClock = (ms: number) => Promise<void>;
 
 const stepMs = 5;
+
+/** Stands for a delay inside `withClock`. Resolves once `pass` has advanced the clock by `ms`. */
+export const takeTime = (ms: number): Promise<void> => sleep(ms);
 
 /**
  * Runs `body` with virtual time in this process: global timers, `Date` and `performance.now()`

@@ -51,7 +51,7 @@ const newcomerTimeoutMs = 30_000;
 /**
  * A node is probed after this long without a response, during a normal call and during a long-poll.
  */
-const quietMs = { call: 1_000, poll: 2_000 } as const;
+const quietMs = { call: 500, poll: 1_750 } as const;
 /** A request that times out marks its node as failed only if it waited at least this long. */
 const conclusiveMs = 1_000;
 
@@ -198,9 +198,22 @@ export class AttemptRunner {
     if (this.#nodes.count === 1 || repeatable === false) {
       return undefined;
     }
-    const isPoll = waitMs > 0;
-    return (callback) => health.watch(isPoll ? quietMs.poll : quietMs.call, callback);
+    return waitMs > 0
+      ? (callback) => health.watch(quietMs.poll, callback)
+      : (callback) => health.watch(quietMs.call, callback, this.#probeAll);
   }
+
+  /**
+   * Probes all nodes while a call is slow. Its node may have forwarded it to a frozen leader, and
+   * the retry must not go there.
+   */
+  readonly #probeAll = (): void => {
+    for (const node of this.#nodes.all) {
+      if (node.isReachable && !node.isSpare) {
+        void node.health.probeAsPrecaution(quietMs.call);
+      }
+    }
+  };
 
   /** Reads a response, and records what it shows about the node. */
   #read(

@@ -8,7 +8,7 @@ import { NodeDiscovery, type OnLearned } from './nodes/node-discovery.ts';
 import type { LearnedNodes } from './nodes/node-list.ts';
 import type { Outage } from './nodes/outage-reporter.ts';
 import { AuthorizedCalls } from './transport/authorized-calls.ts';
-import { type Backoff, checkedBackoff } from './transport/backoff.ts';
+import { type Backoff, checkedBackoff, leaseRetryMs } from './transport/backoff.ts';
 import {
   type FetchToken,
   fetchingTokenSource,
@@ -58,7 +58,7 @@ export interface ClientOptions {
   readonly unsentBytesMax?: number | undefined;
   /**
    * Exponential backoff between retries. Default: from 50 ms up to 5 s. During a failover, at most
-   * 2 s.
+   * 2 s. During an outage, heartbeats and acks wait at most 500 ms.
    */
   readonly backoff?: Backoff | undefined;
   /**
@@ -175,6 +175,8 @@ async function refresh(
     body: JSON.stringify({ refreshToken }),
     repeatable: true,
     timeoutMs: refreshTimeoutMs,
+    // Heartbeats may be waiting for the new token.
+    outageDelayMsMax: leaseRetryMs,
   } as const;
   try {
     return tokensOf(await transport.call(call));

@@ -77,11 +77,18 @@ test('an option in the wrong place is refused with the correct call, and nothing
   }));
 
 /** The methods that the SDK only calls itself. */
-const internalMethods = new Set(
-  'constructor definition settleBatch requireResults isAcked sendText endOfSent idReader retryPostponed'.split(
-    ' ',
-  ),
-);
+const internalMethods = new Set([
+  'constructor',
+  'definition',
+  'settleBatch',
+  'sendHeartbeat',
+  'requireResults',
+  'isAcked',
+  'sendText',
+  'endOfSent',
+  'idReader',
+  'retryPostponed',
+]);
 
 function* methodsOf(owner: object): Generator<[string, (...given: unknown[]) => unknown]> {
   let type = Object.getPrototypeOf(owner);

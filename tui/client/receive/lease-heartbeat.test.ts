@@ -19,10 +19,10 @@ function recorded(respond: (request: SettleRequest) => unknown = () => extended)
   const requests: NonNullable<SettleRequest['extend']>[] = [];
   const otherCalls: string[] = [];
   const heartbeat = new LeaseHeartbeat('jobs', {
-    async settle(_group, request) {
+    async sendHeartbeat(_group, request) {
       requests.push(request.extend!);
       const result = (await respond(request)) as typeof extended;
-      return { results: request.extend!.map(() => result), repeated: false };
+      return { results: request.extend!.map(() => result) };
     },
   });
 
@@ -86,19 +86,19 @@ test("a heartbeat does not shorten the handler's own extension", () =>
     assert.equal(requests, [[{ lease: 'a', leaseMs: 3_599_000 }]]);
   }));
 
-test('a progress that the node has no memory for is sent once, and the lease is still extended', () =>
+test('a progress that the node has no memory for is sent twice, and the lease is still extended', () =>
   withClock(async (pass) => {
     const { requests, run } = recorded(({ extend }) =>
       extend![0]!.progress ? Promise.reject(new ChasquiError('too_many_requests')) : extended,
     );
     const message = run('a');
-    for (const progress of [1, 2]) {
+    for (const progress of [1, 2, 3]) {
       message.progress(progress);
       await pass(300);
     }
     assert.equal(
       requests.flat().map(({ progress }) => progress),
-      [1, undefined, undefined],
+      [1, undefined, 2, undefined, undefined],
     );
   }));
 
@@ -145,7 +145,7 @@ test('with a node that refuses checks, the signal of a message aborts at the end
     await pass(4_900);
     assert.not(signal.aborted);
     await pass(1_200);
-    assert.equal([signal.reason.kind, requests], ['lease_lost', [[{ lease: 'a' }]]]);
+    assert.equal([signal.reason.kind, requests.length], ['lease_lost', 2]);
   }));
 
 test('a tenant with a limit of 2 who cancels and resends ten times never runs 3', () =>

@@ -6,6 +6,7 @@ import { parseExactText } from '../../../proto/shared/text/json/exact-json.ts';
 import { ChasquiError, errorOfItem } from '../chasqui-error.ts';
 import type { GroupMessages } from '../resources/receive-settle-browse-calls.ts';
 import { encodeJson, invalidFieldError } from '../send/encode-json.ts';
+import { leaseRetryMs } from '../transport/backoff.ts';
 import { callAfter } from '../transport/timers.ts';
 import { cancellationError, type Interruption, JobRun, lostLeaseError } from '../worker/job-run.ts';
 import { activeHeartbeats, isSelfSettled } from '../worker/self-settled-jobs.ts';
@@ -19,11 +20,15 @@ interface Tracked {
   readonly leaseMs: number | undefined;
   onLost: ((reason: Interruption) => void) | undefined;
   until: number;
-  dueAt: number;
-  confirmedAt?: number;
+  /** The time of the newest heartbeat, or of the delivery before the first one. */
+  sentAt: number;
+  /** Whether a node has responded since `sentAt`, with anything but an outage. */
+  hasResponse: boolean;
+  /** The time at which the newest successful heartbeat was sent. */
+  confirmedAt: number;
   /** The unsent progress, as JSON. */
   progress?: string | undefined;
-  isInFlight?: boolean;
+  progressDueAt: number;
   /** Whether `until` was moved since the last extension, because this process was blocked. */
   hadLastChance?: boolean;
   /** The error of the last heartbeat. */
@@ -31,33 +36,43 @@ interface Tracked {
 }
 
 type Extension = { lease: string; leaseMs?: number; progress?: unknown };
+type OptionalPart = 'checks' | 'progress';
 
 /** A timer that fires this late shows that the process was blocked. */
 const blockedMs = 100;
 /** How long a lease that ended while the process was blocked may wait for a late extension. */
 const lastChanceMs = 1_000;
+/**
+ * The timeout of a request. A slow node may need that long. It also limits the open requests of a
+ * lease, to one for each `leaseRetryMs` of this time.
+ */
+const requestTimeoutMs = 10_000;
 /** The longest timeout of a request with an optional part. */
 const optionalTimeoutMs = 2_000;
-/** The backoff after a node has refused an optional part, because it lacks memory. */
+/** The backoff after a node has refused an optional part twice, because it lacks memory. */
 const refusedBackoffMs = 60_000;
 
 /**
  * Sends one periodic request for the messages that a consumer has. The request extends their leases
  * and carries their progress. The response says which leases are lost or cancelled. A message that
  * is settled before it is due causes no request.
+ *
+ * A new leader knows no leases, and waits only briefly for their heartbeats. So a heartbeat that
+ * fails or hangs is followed by the next after `leaseRetryMs`. A hanging one stays open, because its
+ * node may only be slow or far away.
  */
 export class LeaseHeartbeat {
   readonly #group: string;
-  readonly #messages: Pick<GroupMessages, 'settle'>;
+  readonly #messages: Pick<GroupMessages, 'sendHeartbeat'>;
   /** The held leases by the id of their message, and the other leases by their message. */
   readonly #leases = new HighChurnMap<string | ReceivedMessage, Tracked>();
   /** The end of the backoff for each optional part of a request. A check has only the lease. */
-  readonly #pausedUntil = { checks: 0, progress: 0 };
+  readonly #pausedUntil = { checks: -Infinity, progress: -Infinity };
   #timer: { readonly at: number; readonly cancel: () => void } | undefined;
   #aborter = new AbortController();
   #hasWarned = false;
 
-  constructor(group: string, messages: Pick<GroupMessages, 'settle'>) {
+  constructor(group: string, messages: Pick<GroupMessages, 'sendHeartbeat'>) {
     this.#group = group;
     this.#messages = messages;
   }
@@ -125,8 +140,11 @@ export class LeaseHeartbeat {
       const progress = encodeProgress(value);
       const lease = this.#track(message);
       lease.progress = progress;
-      lease.dueAt = Math.min(lease.dueAt, performance.now() + limits.progressEveryMs);
-      this.#beatBy(lease.dueAt);
+      lease.progressDueAt = Math.min(
+        lease.progressDueAt,
+        performance.now() + limits.progressEveryMs,
+      );
+      this.#beatBy(dueAtOf(lease));
     } catch (error) {
       if (!this.#hasWarned) {
         const reason = (error as Error)?.message;
@@ -153,11 +171,20 @@ export class LeaseHeartbeat {
   #add(message: ReceivedMessage, leaseMs: number | undefined, onLost: Tracked['onLost']): Tracked {
     const now = performance.now();
     const until = now + (leaseMs ?? Number.POSITIVE_INFINITY);
-    const lease = { message, leaseMs, onLost, until, dueAt: now + intervalOf(leaseMs) };
+    const lease: Tracked = {
+      message,
+      leaseMs,
+      onLost,
+      until,
+      sentAt: now,
+      hasResponse: true,
+      confirmedAt: 0,
+      progressDueAt: Number.POSITIVE_INFINITY,
+    };
 
     this.#leases.set(keyOf(lease), lease);
     activeHeartbeats.add(this);
-    this.#beatBy(lease.dueAt);
+    this.#beatBy(dueAtOf(lease));
     return lease;
   }
 
@@ -193,16 +220,15 @@ export class LeaseHeartbeat {
     this.#dropExpired(now, now - plannedAt > blockedMs);
 
     const open = [...this.#leases.values()].filter(({ message }) => !message.settled);
-    if (open.some(({ dueAt }) => dueAt <= now)) {
+    if (open.some((lease) => dueAtOf(lease) <= now)) {
       // Leases that are nearly due share the request.
-      const due = open.filter(({ dueAt, leaseMs }) => dueAt <= now + intervalOf(leaseMs) / 4);
-      for (const lease of due) {
-        lease.dueAt = now + intervalOf(lease.leaseMs);
+      const due = open.filter((lease) => dueAtOf(lease) <= now + intervalOf(lease.leaseMs) / 4);
+      while (due.length > 0) {
+        void this.#sendDue(due.splice(0, limits.settleMax), now);
       }
-      void this.#sendAll(due.filter(({ isInFlight }) => !isInFlight));
     }
 
-    this.#beatBy(open.reduce((next, { until, dueAt }) => Math.min(next, until, dueAt), Infinity));
+    this.#beatBy(open.reduce((next, one) => Math.min(next, one.until, dueAtOf(one)), Infinity));
   }
 
   #dropExpired(now: number, wasBlocked: boolean): void {
@@ -216,28 +242,27 @@ export class LeaseHeartbeat {
     }
   }
 
-  async #sendAll(leases: Tracked[]): Promise<void> {
-    for (const lease of leases) {
-      lease.isInFlight = true;
+  async #sendDue(batch: readonly Tracked[], now: number): Promise<void> {
+    for (const lease of batch) {
+      lease.sentAt = now;
+      lease.hasResponse = false;
+      lease.progressDueAt = Number.POSITIVE_INFINITY;
     }
 
-    while (leases.length > 0) {
-      const batch = leases.splice(0, limits.settleMax);
-      const sentAt = performance.now();
-      await this.#send(batch);
+    await this.#send(batch);
 
-      for (const lease of batch) {
-        lease.isInFlight = false;
-        if (lease.leaseMs === undefined) {
-          this.#reviewWatch(lease, sentAt);
-        }
+    for (const lease of batch.filter((one) => this.#isOpen(one))) {
+      // A progress may have waited for this response.
+      this.#beatBy(dueAtOf(lease));
+      if (lease.leaseMs === undefined) {
+        this.#reviewWatch(lease, now);
       }
     }
   }
 
   /** Stops checking a lease that nobody listens to, or that has expired without a response. */
   #reviewWatch(lease: Tracked, sentAt: number): void {
-    const { message, progress, confirmedAt = 0, failure } = lease;
+    const { message, progress, confirmedAt, failure } = lease;
     if (progress === undefined && !ReceivedMessage.hasSignal(message)) {
       this.unwatch(message);
     } else if (confirmedAt < sentAt && message.leaseUntil.getTime() < Date.now()) {
@@ -261,11 +286,11 @@ export class LeaseHeartbeat {
     const request = { extend, ...(late && { late }) };
     const optional = optionalPartOf(extend);
     const thirds = leases.map(({ leaseMs = Infinity }) => Math.ceil(leaseMs / 3));
-    const timeoutMs = optional && Math.min(optionalTimeoutMs, ...thirds);
+    const timeoutMs = optional ? Math.min(optionalTimeoutMs, ...thirds) : requestTimeoutMs;
     const options = { signal: this.#aborter.signal, timeoutMs };
 
     try {
-      const { results } = await this.#messages.settle(this.#group, request, options);
+      const { results } = await this.#messages.sendHeartbeat(this.#group, request, options);
       const expired = leases.filter((lease, at) => this.#read(results[at]!, lease, askedAt, late));
       await this.#send(expired, true);
     } catch (error) {
@@ -275,13 +300,25 @@ export class LeaseHeartbeat {
 
       // An optional part must not cost a lease, so the request is repeated without it.
       if (optional !== undefined) {
-        const isRefused = hasCode(error, 'too_many_requests');
-        const delayMs = isRefused ? refusedBackoffMs : limits.progressEveryMs;
-        this.#pausedUntil[optional] = performance.now() + delayMs;
+        this.#pause(optional, error);
         const held = leases.filter(({ leaseMs }) => leaseMs !== undefined);
         await this.#send(held, late);
       }
     }
+  }
+
+  /** Leaves an optional part out of the next requests, after one with that part has failed. */
+  #pause(part: OptionalPart, error: unknown): void {
+    // A new leader needs the checks, to adopt their leases.
+    if (part === 'checks' && isOutage(error)) {
+      return;
+    }
+
+    const now = performance.now();
+    const hasJustFailed = now < this.#pausedUntil[part] + optionalTimeoutMs;
+    const isRefused = hasJustFailed && hasCode(error, 'too_many_requests');
+    const delayMs = isRefused ? refusedBackoffMs : limits.progressEveryMs;
+    this.#pausedUntil[part] = Math.max(this.#pausedUntil[part], now + delayMs);
   }
 
   /** Builds a lease's part of a request. Its progress is sent once, even if the request fails. */
@@ -304,8 +341,10 @@ export class LeaseHeartbeat {
   #read(result: Settled | SettleRefused, lease: Tracked, askedAt: number, late: boolean): boolean {
     if (!('error' in result)) {
       const ownEnd = ReceivedMessage.extendedUntil(lease.message);
-      lease.until = Math.max(ownEnd, askedAt + (lease.leaseMs ?? Number.POSITIVE_INFINITY));
-      lease.confirmedAt = askedAt;
+      // Responses may overtake each other.
+      lease.confirmedAt = Math.max(lease.confirmedAt, askedAt);
+      lease.until = Math.max(ownEnd, lease.confirmedAt + (lease.leaseMs ?? Infinity));
+      lease.hasResponse = true;
       lease.hadLastChance = false;
       ReceivedMessage.extended(lease.message, result.leaseUntil);
       return false;
@@ -331,6 +370,7 @@ export class LeaseHeartbeat {
   /** Handles a failure that is no `stale_lease`. Usually the next heartbeat just tries again. */
   #failed(lease: Tracked, error: unknown): void {
     lease.failure = error;
+    lease.hasResponse ||= !isOutage(error);
     if (hasCode(error, 'queue_not_found', 'subscription_not_found')) {
       void this.#lose(lease, cancellationError());
     }
@@ -366,6 +406,17 @@ const keyOf = ({ message, leaseMs }: Tracked) => (leaseMs === undefined ? messag
 const intervalOf = (leaseMs = Number.POSITIVE_INFINITY) =>
   Math.min(leaseMs / 3, limits.workerHeartbeatMs);
 
+/** The time of a lease's next heartbeat. */
+function dueAtOf({ leaseMs, sentAt, hasResponse, progressDueAt }: Tracked): number {
+  return hasResponse
+    ? Math.min(sentAt + intervalOf(leaseMs), progressDueAt)
+    : sentAt + Math.min(intervalOf(leaseMs), leaseRetryMs);
+}
+
+/** Whether an error is temporary, and does not come from an overloaded node. */
+const isOutage = (error: unknown) =>
+  error instanceof ChasquiError && error.retryable && error.code !== 'too_many_requests';
+
 /** Whether the time of a lease is not over. */
 function isUnexpired({ message, leaseMs, until, hadLastChance }: Tracked): boolean {
   if (leaseMs === undefined) {
@@ -377,7 +428,7 @@ function isUnexpired({ message, leaseMs, until, hadLastChance }: Tracked): boole
 const hasProgress = ({ progress }: Extension) => progress !== undefined;
 const isCheck = (one: Extension) => one.leaseMs === undefined && !hasProgress(one);
 
-function optionalPartOf(extend: readonly Extension[]): 'checks' | 'progress' | undefined {
+function optionalPartOf(extend: readonly Extension[]): OptionalPart | undefined {
   if (extend.some(isCheck)) {
     return 'checks';
   }

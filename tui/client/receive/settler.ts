@@ -4,8 +4,12 @@ import { HighChurnMap } from '../../../proto/shared/high-churn-map.ts';
 import { ChasquiError, errorOfItem } from '../chasqui-error.ts';
 import { GroupMessages, releaseTimeoutMs } from '../resources/receive-settle-browse-calls.ts';
 import { Batcher } from '../send/batcher.ts';
-import { type Backoff, backoffMs } from '../transport/backoff.ts';
-import { isTemporaryRefusal, mayHaveHappened } from '../transport/retry-rules.ts';
+import { type Backoff, backoffMs, leaseRetryMs } from '../transport/backoff.ts';
+import {
+  isTemporaryRefusal,
+  mayHaveHappened,
+  mayWorkOnOtherNode,
+} from '../transport/retry-rules.ts';
 import { callAfter, sleep } from '../transport/timers.ts';
 import { cancellationError } from '../worker/job-run.ts';
 import { canContinueUnder, type DeliveredMessage } from './lease-continuation-rule.ts';
@@ -316,7 +320,8 @@ export class Settler {
 
     pending.failures += 1;
     const retryDelayMs = backoffMs(this.#options.backoff, pending.failures);
-    const delayMs = Math.max(error.retryAfterMs ?? 0, retryDelayMs);
+    const usualMs = Math.max(error.retryAfterMs ?? 0, retryDelayMs);
+    const delayMs = mayWorkOnOtherNode(error) ? Math.min(usualMs, leaseRetryMs) : usualMs;
     if (performance.now() + delayMs > this.#deadlineOf(pending)) {
       return false;
     }

@@ -231,6 +231,16 @@ export class GroupMessages {
     return { results, repeated };
   }
 
+  /** Extends or checks leases. Tries each node at most once, and never backs off. @internal */
+  async sendHeartbeat(
+    group: string,
+    request: SettleRequest,
+    options: InternalCallOptions,
+  ): Promise<SettleResults> {
+    const { body } = await this.#carry('settle', group, request, { ...options, isPeriodic: true });
+    return body as SettleResults;
+  }
+
   /**
    * Checks that these messages can have results.
    * @throws ChasquiError `invalid_request` for a subscription.
@@ -429,14 +439,14 @@ export class GroupMessages {
     kind: MessageCall['kind'],
     name: string,
     request: object,
-    options: SettleOptions,
+    options: SettleOptions & Pick<RestCall, 'isPeriodic'>,
     waitMs?: number,
   ) {
     if (isMissingName(name)) {
       throw missingNameError();
     }
 
-    const { signal, timeoutMs, requestId, onSent } = options;
+    const { signal, timeoutMs, requestId, onSent, isPeriodic } = options;
     const group =
       this.#paths === queuePaths ? { queue: String(name) } : { subscription: String(name) };
     const place = group.queue === undefined ? this.#lastPartitions.get(name) : group;
@@ -448,6 +458,7 @@ export class GroupMessages {
       group,
       body,
       repeatable,
+      isPeriodic,
       place,
       waitMs,
       signal,

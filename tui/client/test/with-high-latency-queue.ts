@@ -43,6 +43,7 @@ export function withHighLatencyQueue(
     const mocks = [
       mock.method(GroupMessages, 'receiveRaw', receive),
       mock.method(GroupMessages.prototype, 'settleBatch', settleAt(queue)),
+      mock.method(GroupMessages.prototype, 'sendHeartbeat', settleAt(queue)),
     ];
 
     let next = 0;

@@ -32,6 +32,13 @@ export const duringFailover = ({ baseMs, maxMs }: Backoff): Backoff => ({
   maxMs: Math.min(maxMs, Math.max(baseMs, failoverMsMax)),
 });
 
+/**
+ * The longest delay between two tries of a heartbeat, an ack or another settlement during an
+ * outage, whatever the backoff. A new leader waits only 2 s for the leases of running jobs, and
+ * then delivers their messages again.
+ */
+export const leaseRetryMs = 500;
+
 /** Returns the option `backoff`, if it is given. @throws ChasquiError `invalid_request` */
 export function checkedBackoff(given: Backoff | null | undefined): Backoff | undefined {
   if (given === undefined || given === null) {

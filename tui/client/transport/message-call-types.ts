@@ -2,6 +2,7 @@ import { packedBatchType } from '../../../proto/calls/packed-batch-media-types.t
 import type { Problem } from '../../../proto/http/common-schemas.ts';
 import { messagePaths, queuePaths, subscriptionPaths } from '../../../proto/http/paths.ts';
 import type { ConnectionPool } from '../connections/connection-pool-types.ts';
+import { leaseRetryMs } from './backoff.ts';
 import type { ExchangeError, HttpRequest, HttpResponse } from './http-exchange.ts';
 import type { CallResponse, InternalCallOptions, RestCall } from './rest-call-types.ts';
 
@@ -11,7 +12,10 @@ type GroupRef = { readonly queue: string } | { readonly subscription: string };
 /** A send, receive or settle. Each try takes a socket of its node if it can, and otherwise REST. */
 export interface MessageCall
   extends InternalCallOptions,
-    Pick<RestCall, 'repeatable' | 'waitMs' | 'place' | 'onSent' | 'onRetry' | 'isOfWorker'> {
+    Pick<
+      RestCall,
+      'repeatable' | 'isPeriodic' | 'waitMs' | 'place' | 'onSent' | 'onRetry' | 'isOfWorker'
+    > {
   /**
    * `send` has a packed batch as its body. The response to `receive` has raw payloads if it comes
    * on the socket.
@@ -71,7 +75,13 @@ export function restCallOf(
   const paths = 'queue' in group ? queuePaths : subscriptionPaths;
   const name = 'queue' in group ? group.queue : group.subscription;
   if (kind === 'settle') {
-    return { ...call, method: 'POST', path: paths.settle(name), resultField: 'results' };
+    return {
+      ...call,
+      method: 'POST',
+      path: paths.settle(name),
+      resultField: 'results',
+      outageDelayMsMax: leaseRetryMs,
+    };
   }
 
   const body =

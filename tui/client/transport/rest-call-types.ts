@@ -30,6 +30,16 @@ export interface RestCall extends InternalCallOptions {
    * retry at another node.
    */
   readonly repeatable: boolean | 'once';
+  /**
+   * The longest retry delay during an outage, in ms. It overrides the backoff and `Retry-After`. An
+   * overloaded node still gets both.
+   */
+  readonly outageDelayMsMax?: number | undefined;
+  /**
+   * Whether the caller repeats the call by its own timer. The call still fails over to other nodes,
+   * but ends instead of waiting for a retry.
+   */
+  readonly isPeriodic?: boolean | undefined;
   /** Duration of a long-poll, in ms. */
   readonly waitMs?: number | undefined;
   /**

@@ -8,21 +8,27 @@
 //     attempt   10 s   one request to one node, so a call has time for three nodes
 //     connect    3 s   an unreachable node costs only a part of an attempt
 //                      (`adaptive-timeout-connectors.ts`)
-//     silence    2 s   1 s without a response, then 1 s for a probe (`node-health.ts`)
+//     silence 1.75 s   0.5 s without a response, then 1.25 s for a probe (`node-health.ts`)
 //     sweep   250 ms   a faster send or socket call never needs a timer of its own
 //
 // Each step must stay well below the one above it, or that one would end first. A long poll adds
 // its wait to the call and the attempt. A call that cannot be repeated spends all its time on one
 // attempt.
 //
-// One second separates a fast node from a suspect one. After it, the node is probed, a timeout
-// counts against the node and its socket, and sends to other partitions leave a stalled lane
-// (`send-lane-router.ts`). A node that responds to its probe is only slow, and keeps the call.
+// One second separates a fast node from a suspect one. After it, new calls prefer other nodes, a
+// timeout counts against the node and its socket, and sends to other partitions leave a stalled
+// lane (`send-lane-router.ts`). A node that responds to its probe is only slow, and keeps the call.
+// A frozen node is left at about the time when the cluster has replaced it as a leader. A slow call
+// has the other nodes probed too, because it may have been forwarded to a frozen one.
 //
 // A dead node must be left quickly. The call goes to the next node at once, and waits only when it
 // has tried all: from 50 ms to 5 s, or to 2 s during an election (`backoff.ts`). Other calls avoid
 // the node for 0.5 to 10 s, or for 5 s if it only refused. An outage is reported after 2 s, because
 // a retry hides a shorter one.
+//
+// A new leader waits only 2 s for the leases of running jobs. So during an outage, a settlement
+// waits at most 500 ms for its retry. A heartbeat never waits, because the next one follows within
+// 500 ms (`lease-heartbeat.ts`).
 //
 // An overloaded node needs the opposite, because each new connection starts at the end of its line.
 // So a new client's retry may take 30 s. A slow TLS handshake, a socket's upgrade and a silent
@@ -51,7 +57,7 @@ import { ExchangeError } from './http-exchange.ts';
 import type { MessageCall, MessageResponse } from './message-call-types.ts';
 import { isSuccess, parseBody } from './read-response.ts';
 import type { CallResponse, RestCall } from './rest-call-types.ts';
-import { type AttemptFailure, isExpiryInDoubt } from './retry-rules.ts';
+import { type AttemptFailure, isExpiryInDoubt, type RetryRule } from './retry-rules.ts';
 import { sleep } from './timers.ts';
 
 export type { CallOptions, CallResponse, RestCall } from './rest-call-types.ts';
@@ -90,6 +96,9 @@ interface RetryState {
 }
 
 const noNodes: ReadonlySet<RemoteNode> = new Set();
+
+/** Whether another node may serve a call that has failed under this rule. */
+const allowsFailover = ({ again }: RetryRule) => again === 'elsewhere' || again === 'others';
 
 /**
  * Sends calls to the nodes round robin, with failover. It retries only where that cannot repeat an
@@ -310,19 +319,25 @@ export class Transport {
       return undefined;
     }
 
-    const oneByOne = rule.again === 'elsewhere' || rule.again === 'others';
-    if (oneByOne && this.#nodes.hasOther(retry.tried)) {
+    if (allowsFailover(rule) && this.#nodes.hasOther(retry.tried)) {
       return 0;
     }
     const needsRetryAfter = rule.again === 'others' || rule.again === 'retryAfter';
-    if (needsRetryAfter && error.retryAfterMs === undefined) {
+    if (call.isPeriodic || (needsRetryAfter && error.retryAfterMs === undefined)) {
       return undefined;
     }
 
     const retryDelayMs = this.#beginBackoff(node, rule.again === 'elsewhere', retry);
+    return allowsFailover(rule)
+      ? this.#outageDelayMs(retryDelayMs, error, call)
+      : Math.max(retryDelayMs, error.retryAfterMs ?? 0);
+  }
+
+  /** The delay after every node has failed the call. */
+  #outageDelayMs(retryDelayMs: number, error: ChasquiError, call: RestCall): number {
     // One node's Retry-After applies to that node only. Other nodes may be back sooner.
-    const ignoresRetryAfter = oneByOne && this.#nodes.count > 1;
-    return ignoresRetryAfter ? retryDelayMs : Math.max(retryDelayMs, error.retryAfterMs ?? 0);
+    const askedMs = this.#nodes.count > 1 ? 0 : (error.retryAfterMs ?? 0);
+    return Math.min(Math.max(retryDelayMs, askedMs), call.outageDelayMsMax ?? Infinity);
   }
 
   /** Counts a backoff, after which every node but `node` may be tried. Returns its length in ms. */

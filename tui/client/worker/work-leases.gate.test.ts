@@ -138,12 +138,10 @@ for (const results of [false, true]) {
       const reported: string[] = [];
       const ended = gate();
       // Without extensions the lease runs out, as it does in a blocked process.
-      const { settle } = GroupMessages.prototype;
+      const { sendHeartbeat } = GroupMessages.prototype;
       using cleanUp = new DisposableStack();
-      cleanUp.defer(() => void Object.assign(GroupMessages.prototype, { settle }));
-      GroupMessages.prototype.settle = function (group, request, options) {
-        return request.extend ? never : settle.call(this, group, request, options);
-      };
+      cleanUp.defer(() => void Object.assign(GroupMessages.prototype, { sendHeartbeat }));
+      GroupMessages.prototype.sendHeartbeat = () => never;
       const worker = jobs.work(() => ended.opened, {
         concurrency: 2,
         results,

@@ -61,7 +61,7 @@ groups:
         for: 30s
         labels: { severity: critical }
         annotations:
-          summary: 'The store of {{ $labels.node }} hangs. Check its disk or database server.'
+          summary: 'The store of {{ $labels.node }} hangs, or refuses writes. Check its disk or database server.'
           causes: store_hung
           runbook: docs/troubleshooting.md#the-store-is-slow-or-away
       - alert: ChasquiStoreIsSlow

@@ -22,7 +22,10 @@ const vitals: Vitals = {
   reach: { catalogEnd: 4, heard: ['n2', 'n3'], uncallable: ['n3'] },
   health: {
     runningMs: 5,
-    problems: [{ kind: 'link_flaps', peer: 'n3', outages: 3, lostMs: 9, withinMs: 15 }],
+    problems: [
+      { kind: 'link_flaps', peer: 'n3', outages: 3, lostMs: 9, withinMs: 15 },
+      { kind: 'store_hung', waitedMs: 7, databaseError: 'db is read-only' },
+    ],
   },
 };
 

@@ -11,6 +11,7 @@ import { testNodeSettings } from '../test/rig/with-node.ts';
 import { isLossOfStore } from './store/classify-store-errors.ts';
 import { FaultyStorage } from './test/faulty-storage.ts';
 import { type RuntimeRig, withRuntime } from './test/with-runtime.ts';
+import { restMs } from './time/ticker.ts';
 
 const ann = { user: 'ann', admin: false };
 const { signal } = new AbortController();
@@ -70,6 +71,26 @@ test('a node whose database is unavailable says why, and takes nothing that woul
     assert.match(refusal, 'partition_unavailable');
     assert.match(refusal, sentence);
     assert.is(runtime.inFlightBytes, waitingBytes);
+  }));
+
+test("why names the database's error while a write waits, and not after the outage", () =>
+  withOutage(async ({ router, runtime, clock, early, end }) => {
+    const causesAfterCheck = async () => {
+      clock.tick(restMs);
+      const { causes } = await router.causes(ann, {});
+      const ofStore = causes.filter(({ kind }) => kind === 'store_hung');
+      return ofStore.map(({ title, details }) => [title, details]);
+    };
+    const stopChecks = runtime.health.watch();
+
+    assert.equal(await causesAfterCheck(), [
+      [`The database of ${runtime.name} is unavailable`, ['Error: db cannot be reached.']],
+    ]);
+
+    end();
+    await early;
+    assert.equal(await causesAfterCheck(), []);
+    stopChecks();
   }));
 
 test('a send that waits when the outage begins gets a response', () =>

@@ -24,6 +24,9 @@ const NodeProblem = exactObject({
     description: 'The other end of the link, or the node whose clock differs',
   }),
   waitedMs: optionalCount('The time for which the store has not responded'),
+  databaseError: optionalString({
+    description: "The error of the store's database server, while the node waits for it",
+  }),
   writeMs: optionalCount('The usual write latency, or the length of a stall if `outages` is set'),
   othersMs: optionalCount('The usual write latency on the other nodes'),
   returnsInMs: optionalCount(

@@ -31,6 +31,7 @@ interface HealthDependencies extends Pick<BaseNodeOptions, 'name' | 'clock' | 'c
 interface WatchedNode {
   readonly membership: Membership;
   readonly notServing: string | undefined;
+  readonly outage: string | undefined;
 }
 
 /**
@@ -156,7 +157,8 @@ export class NodeHealth {
     const { typical, restedMs, lastStall } = this.#tools.syncs;
     const waitedMs = this.#tools.diskSpaceMonitor.waitedMs(now);
     const compared = this.#node.membership.speed.own;
-    const state = { waitedMs, typical, restedMs, lastStall, compared };
+    const { outage } = this.#node;
+    const state = { waitedMs, outage, typical, restedMs, lastStall, compared };
     const ofStore = this.#store.check(state, this.#outages.runningMs(now), now);
     const ofOutages = this.#outages.problems(now);
     // The writes of a node that keeps pausing look slow.

@@ -89,7 +89,7 @@ const hungStore: NodeHealthIncident = {
   name: 'a hung store',
   title: 'The store of n3 hangs',
   details: new RegExp(`It has not responded for \\S+\\.\\s+${missingReplicas}`),
-  line: { node: 'n3', state: 'store hangs' },
+  line: { node: 'n3', state: 'store down' },
   alert: { alertname: 'ChasquiStoreHangs', node: 'n3' },
   advice: /Repair the node's disk/,
   begin({ disk }) {

@@ -95,6 +95,22 @@ async function keepsRunningJobs({ server, node, chasqui }: Single): Promise<void
   assert.equal(await receiveAll(chasqui), []);
 }
 
+async function namesReadOnlyDatabase({ server, chasqui }: Single): Promise<void> {
+  const seen = async () => {
+    const { causes } = await chasqui.why();
+    const ofStore = causes.filter(({ kind }) => kind === 'store_hung');
+    return ofStore.map(({ title, details }) => `${title}. ${details}`).join();
+  };
+  const isNamed = async () => /^The database of \S+ is unavailable.* read-only/.test(await seen());
+
+  await server.setReadOnly(true);
+  await waitUntil('why names the error', isNamed, { seen });
+  assert.not.match(await seen(), /of( |%20)a( |%20)test/, 'the password is hidden');
+
+  await server.setReadOnly(false);
+  await waitUntil('why names no outage', async () => (await seen()) === '', { seen });
+}
+
 async function stopsAndStartsInOutage({ server, store, serve, node, token, chasqui }: Single) {
   await chasqui.queue('jobs').send({ payload: 'kept' });
   await server.process.stop();
@@ -159,6 +175,7 @@ const singleRules = {
   'waits for a database that crashed in a commit, refuses clients meanwhile, and stores each send once':
     waitsWithoutLimit,
   'extends leases during an outage, and counts an ack from that time': keepsRunningJobs,
+  'names a read-only database in why, until it is writable again': namesReadOnlyDatabase,
   'stops during an outage, and waits when it starts in one': stopsAndStartsInOutage,
   'ends at a refused password, and starts again without a question': endsAtRefusedPassword,
   'remembers a loss until it is accepted, also with a new data directory': remembersLoss,
@@ -212,10 +229,10 @@ async function clusterWaits({ server, rig, chasqui }: Three): Promise<void> {
 
   // On a busy machine, a node also reports that it pauses.
   const seen = async () => (await rig.map('n1')).nodes.map(({ problems = [] }) => problems);
-  const areAllHung = async () =>
-    (await seen()).filter((problems) => problems.some(({ kind }) => kind === 'store_hung'))
+  const haveAllErrors = async () =>
+    (await seen()).filter((problems) => problems.some(({ databaseError }) => databaseError))
       .length === names.length;
-  await waitUntil('all nodes report a hung store', areAllHung, { seen });
+  await waitUntil("all nodes report their database's error", haveAllErrors, { seen });
 
   await server.process.start();
   await sends.progress();

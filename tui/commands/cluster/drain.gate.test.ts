@@ -144,7 +144,7 @@ test('a wait names each node that is behind with its reason, and no other', () =
     [{ cutOff: true }, 'it is cut off.'],
     [{ ...down, waiting: 'No cluster.' }, 'it runs, but has not joined. No cluster.'],
     [{ freeBytes: 0 }, 'its disk is full.'],
-    [{ problems }, 'it is unhealthy (store hangs). Run chasqui why.'],
+    [{ problems }, 'it is unhealthy (store down). Run chasqui why.'],
     [{}, 'it is catching up.'],
   ] as const;
   for (const [n3, reason] of reasons) {

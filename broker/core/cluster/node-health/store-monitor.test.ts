@@ -4,6 +4,7 @@ import { StoreMonitor, type StoreState } from './store-monitor.ts';
 
 const fast: StoreState = {
   waitedMs: 0,
+  outage: undefined,
   typical: { ms: 3, idleMs: 3, bytes: 100 },
   restedMs: 0,
   lastStall: undefined,
@@ -39,6 +40,14 @@ test('a store hangs after five seconds, and is not called slow afterwards', () =
         }
       : { restedMs: (second - 40) * 1_000, typical: { ms: 40_000, idleMs: 40_000, bytes: 1 } };
   assert.equal(findings(100, stateAt), ['store_hung at 5', 'none at 40']);
+});
+
+test("a database's error is reported in one short line, with or without a waiting write", () => {
+  const outage = `db is read-only:\n  ${'x'.repeat(1_000)}`;
+  for (const waitedMs of [0, 20_000]) {
+    const problem = new StoreMonitor().check({ ...fast, waitedMs, outage }, 60_000, 60_000);
+    assert.is(problem?.databaseError, 'db is read-only: '.padEnd(400, 'x'));
+  }
 });
 
 test('a write that spans a pause of the process does not make a hung store', () => {

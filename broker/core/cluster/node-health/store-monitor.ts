@@ -9,6 +9,8 @@ import { outageMsMin, RepeatedOutages } from './repeated-outages.ts';
 
 /** A store hangs if a write takes this long, while the process runs. */
 const hungMs = 5_000;
+/** The longest error of a database that a node reports. Each heartbeat carries it. */
+const errorLengthMax = 400;
 /**
  * A store is slow by itself if its writes take `writeMs` for `forMs`. The node must spend `idleMs`
  * of each write just waiting, because a busy node notices the end of a write late.
@@ -21,6 +23,8 @@ const resting = { freshMs: 5_000, forgetMs: 60_000 };
 export interface StoreState {
   /** The time for which the store has not responded, or 0. */
   readonly waitedMs: number;
+  /** The error of the store's database server during an outage. */
+  readonly outage: string | undefined;
   /** A typical recent write, and the time since the last one. */
   readonly typical: TimedSync | undefined;
   readonly restedMs: number;
@@ -47,13 +51,17 @@ export class StoreMonitor {
    * about the store.
    */
   check(
-    { waitedMs, typical, restedMs, lastStall, compared }: StoreState,
+    { waitedMs, outage, typical, restedMs, lastStall, compared }: StoreState,
     runningMs: number,
     now: number,
   ): NodeProblem | undefined {
     const passedMs = Math.min(now - (this.#checkedAt ?? now), runningMs);
     this.#checkedAt = now;
     this.#recordStall(lastStall, now - runningMs);
+    if (outage !== undefined) {
+      const databaseError = outage.replace(/\s+/g, ' ').slice(0, errorLengthMax).toWellFormed();
+      return { kind: 'store_hung', waitedMs: Math.round(waitedMs), databaseError };
+    }
     if (Math.min(waitedMs, runningMs) >= hungMs) {
       return { kind: 'store_hung', waitedMs: Math.round(waitedMs) };
     }

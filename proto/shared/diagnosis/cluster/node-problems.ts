@@ -17,6 +17,8 @@ export type NodeProblem = {
   readonly kind: string;
   /** The time for which the store has not responded. */
   readonly waitedMs?: number;
+  /** The error of the store's database server, while the node waits for it. */
+  readonly databaseError?: string;
   /** The usual time of a write or of a stall on this node, and of a write on the others. */
   readonly writeMs?: number;
   readonly othersMs?: number;

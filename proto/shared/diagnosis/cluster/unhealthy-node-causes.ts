@@ -80,6 +80,8 @@ function outageWords({
   return `${outages} times within ${formatRunTime(withinMs)}, for ${formatRunTime(lostMs)} in total`;
 }
 
+export const databaseErrorText = (error: string): string => `Error: ${error.replace(/\.?$/, '.')}`;
+
 /** A store keeps its id when it turns from slow to hung, and back. */
 const storeOf = (node: string): string => `store ${node}`;
 
@@ -88,17 +90,25 @@ export const healthProblemRows: readonly NodeCauseRow[] = [
     cause: 'store_hung',
     severity: 'failure',
     meaning:
-      "A node's [store](../troubleshooting.md#the-store-is-slow-or-away) has not responded for 5 s.",
-    find: (cluster) => findAll('store_hung', cluster, ['waitedMs']),
-    facts: { node: 'public', waitedMs: 'public' },
+      "A node's [store](../troubleshooting.md#the-store-is-slow-or-away) has not responded for 5 s, or its database server is down or refuses writes.",
+    find: (cluster) => findAll('store_hung', cluster, ['waitedMs', 'databaseError']),
+    // Every user gets the same error for a refused send.
+    facts: { node: 'public', waitedMs: 'public', databaseError: 'public' },
     identity: ({ node }) => storeOf(node),
-    title: ({ node }) => `The store of ${node} hangs`,
-    state: 'store hangs',
-    details: ({ waitedMs = 0 }) => [`It has not responded for ${formatRunTime(waitedMs)}.`],
-    advise: () =>
-      checkNodesAdvice(
-        "Repair the node's disk or database server. The node then continues by itself.",
-      ),
+    title: ({ node, databaseError }) =>
+      databaseError ? `The database of ${node} is unavailable` : `The store of ${node} hangs`,
+    state: 'store down',
+    details: ({ waitedMs = 0, databaseError }) => [
+      databaseError
+        ? databaseErrorText(databaseError)
+        : `It has not responded for ${formatRunTime(waitedMs)}.`,
+    ],
+    advise({ databaseError }) {
+      const repair = databaseError
+        ? 'Make the database server reachable and writable.'
+        : "Repair the node's disk or database server.";
+      return checkNodesAdvice(`${repair} The node then continues by itself.`);
+    },
     breaks: 'node',
   }),
   defineNodeCause({

@@ -2,7 +2,11 @@
 // waits for a node, or it has no cause. cause-definition.ts explains a row.
 
 import { defineQueueCause } from '../cause-definition.ts';
-import { checkNodesAdvice, healthProblemRowOf } from '../cluster/unhealthy-node-causes.ts';
+import {
+  checkNodesAdvice,
+  databaseErrorText,
+  healthProblemRowOf,
+} from '../cluster/unhealthy-node-causes.ts';
 import { capitalized, formatAge, formatCount, formatRate } from '../format-text.ts';
 import {
   groupLatenessOf,
@@ -173,17 +177,24 @@ export const waitsForNodeRow = defineQueueCause({
     if (sickness === undefined) {
       return undefined;
     }
-    const { kind: problem, node, peer, peers } = sickness;
+    const { kind: problem, node, peer, peers, databaseError } = sickness;
     const isStuck = problem === 'store_hung' || fallingBehindRow.find(health) !== undefined;
-    return {
-      facts: { problem, node, peer, peers, ready: isStuck ? health.counts.ready : undefined },
-    };
+    const ready = isStuck ? health.counts.ready : undefined;
+    return { facts: { problem, node, peer, peers, databaseError, ready } };
   },
-  facts: { problem: 'public', node: 'public', peer: 'public', peers: 'public', ready: 'public' },
+  facts: {
+    problem: 'public',
+    node: 'public',
+    peer: 'public',
+    peers: 'public',
+    databaseError: 'public',
+    ready: 'public',
+  },
   countedBy: 'ready',
   sentence(facts) {
     const reason = healthProblemRowOf(facts.problem)?.title(facts) ?? `${facts.node} has a problem`;
-    return `${reason}, so sends and acks are delayed.${facts.ready ? ` ${formatCount(facts.ready)} waiting.` : ''}`;
+    const error = facts.databaseError ? ` ${databaseErrorText(facts.databaseError)}` : '';
+    return `${reason}, so sends and acks are delayed.${facts.ready ? ` ${formatCount(facts.ready)} waiting.` : ''}${error}`;
   },
   title: 'An unhealthy node delays sends and acks',
   short: ({ node, ready }) =>

@@ -139,6 +139,8 @@ export interface Coordinator {
    * were checked.
    */
   readonly servers?: readonly CoordinatorServer[] | undefined;
+  /** The nodes' announcements as last read. They may be slightly stale, and cause no event. */
+  readonly announcements?: readonly NodeAnnouncement[];
 
   /**
    * Connects to the cluster coordinator; `onEvent` gets its events. Call it once, before any other

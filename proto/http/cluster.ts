@@ -151,6 +151,9 @@ export const Cluster = component('Cluster', {
       stopped: Type.Optional(
         Type.Boolean({ description: 'It is not live, and has announced that it stops' }),
       ),
+      waiting: optionalString({
+        description: 'The reason why it has not joined although it runs, and the steps to fix that',
+      }),
       cutOff: Type.Optional(
         Type.Boolean({ description: 'It reports that it is cut off, and serves no clients' }),
       ),

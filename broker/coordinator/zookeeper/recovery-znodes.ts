@@ -54,7 +54,7 @@ export class RecoveryZnodes {
       readRecords(session, paths),
       readNodes(session, paths),
       readChildren(session, paths.stamps),
-      readChildren(session, paths.announcements),
+      this.announcements(session),
     ]);
     return {
       cluster: cluster && decodeCluster(paths.cluster, cluster.data),
@@ -64,8 +64,17 @@ export class RecoveryZnodes {
       stores: new Map([...nodes].map(([node, { contents }]) => [node, contents.store])),
       stamps: new Map(stamps.map(({ name, version }) => [name, version + 1])),
       request: request && decodeRequest(request.path, request.data),
-      announcements: announcements.map(({ path, data }) => decodeAnnouncement(path, data)),
+      announcements,
     };
+  }
+
+  /** Reads the announcements. A change replaces the znode, so `changed` learns of each one. */
+  async announcements(
+    session: ZooKeeperSession,
+    changed?: () => void,
+  ): Promise<NodeAnnouncement[]> {
+    const znodes = await readChildren(session, this.#paths.announcements, changed);
+    return znodes.map(({ path, data }) => decodeAnnouncement(path, data));
   }
 
   /**
@@ -136,8 +145,7 @@ export class RecoveryZnodes {
 
   async readReports(session: ZooKeeperSession, { id }: RecoveryRequest): Promise<StoreReport[]> {
     const reports: StoreReport[] = [];
-    for (const { path, data } of await readChildren(session, this.#paths.announcements)) {
-      const { node, answered } = decodeAnnouncement(path, data);
+    for (const { node, answered } of await this.announcements(session)) {
       if (answered !== id) {
         continue;
       }
@@ -228,8 +236,8 @@ export class RecoveryZnodes {
   }
 }
 
-async function readChildren(session: ZooKeeperSession, parent: string) {
-  const names = ((await session.children(parent)) ?? []).filter(isSegment).sort();
+async function readChildren(session: ZooKeeperSession, parent: string, changed?: () => void) {
+  const names = ((await session.children(parent, changed)) ?? []).filter(isSegment).sort();
   const children = await Promise.all(
     names.map(async (name) => {
       const path = `${parent}/${name}`;

@@ -1,5 +1,6 @@
 import { assert } from '../../core/assert.ts';
 import type { Timeline } from '../../core/cluster/recovery/cluster-timeline.ts';
+import type { NodeAnnouncement } from '../../core/cluster/recovery/store-admission.ts';
 import type { StoreIdentity } from '../../core/cluster/replica/check-store-identity.ts';
 import type {
   PartitionRecord,
@@ -78,6 +79,7 @@ const reconcileMs = 30_000;
  * partition records, and emits an event when one has changed.
  */
 export class ZooKeeperCoordinator implements Coordinator {
+  announcements: readonly NodeAnnouncement[] = [];
   readonly #options: ZooKeeperOptions;
   readonly #paths: ZnodePaths;
   readonly #registration: NodeRegistration;
@@ -177,6 +179,10 @@ export class ZooKeeperCoordinator implements Coordinator {
     this.#watches.set(
       'recovery',
       new WatchedRead((changed) => this.#readRecovery(changed), this.#failed),
+    );
+    this.#watches.set(
+      'announcements',
+      new WatchedRead((changed) => this.#readAnnouncements(changed), this.#failed),
     );
     if (this.#options.watchesEnsemble && this.#options.servers.length > 1) {
       void this.#ensemble.start();
@@ -484,6 +490,10 @@ export class ZooKeeperCoordinator implements Coordinator {
     if (this.#guard !== undefined) {
       this.#emitIfNew('recovery', `${requests} ${timeline?.version}`, { type: 'recovery' });
     }
+  }
+
+  async #readAnnouncements(changed: () => void): Promise<void> {
+    this.announcements = await this.#recovery.announcements(this.#session, changed);
   }
 
   async #readRecord(partition: number, changed: () => void): Promise<void> {

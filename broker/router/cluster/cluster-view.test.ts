@@ -1,6 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { ClusterDescription } from '../../runtime/membership/node-description.ts';
+import { waitTextsByNode } from '../../runtime/recovery/wait-reason-text.ts';
 import { buildClusterView } from './cluster-view.ts';
 
 const gibibyte = 2 ** 30;
@@ -31,6 +32,7 @@ function describedCluster(
     copies: 3,
     featureLevel: 11,
     absent: new Map(),
+    waiting: new Map(),
     bridged: [],
     nodes: ['n1', 'n2', 'n3'].map((name) => {
       const description = { ...about, freeBytes: free[name], led: name === 'n1' ? led : [] };
@@ -112,6 +114,23 @@ test('the downtime of a node is no stall, and a node that is down has no progres
   Object.assign(described.nodes[0]!.description!, { catchUps: new Map([[1, catchUps]]) });
   const { partitions } = buildClusterView(described, 2, 2_000);
   assert.equal(partitions[1]!.catchUps, [{ node: 'n2', remainingBytes: 5, stalledMs: 2_000 }]);
+});
+
+test('a missing node that waits for an operator is listed with its reason, and is not stopped', () => {
+  const missing = ['n4', 'n5', 'n6'];
+  const described = {
+    ...describedCluster({ n1: gibibyte, n2: gibibyte, n3: gibibyte }, ['n1', 'n2', 'n3']),
+    absent: new Map(missing.map((name) => [name, { isDraining: false }])),
+    peerInfo: { addresses: new Map(), stopped: new Set(missing) },
+    waiting: waitTextsByNode([
+      { node: 'n4', reason: 'leftOut' },
+      { node: 'n5', reason: 'recovering' },
+    ]),
+  };
+  const [listed, ...others] = buildClusterView(described, 2, 0).nodes.filter(({ live }) => !live);
+
+  assert.equal([listed!.name, listed!.stopped, others], ['n4', undefined, []]);
+  assert.match(listed!.waiting!, /^The cluster went on without this store.*storage set-aside/);
 });
 
 test.run();

@@ -56,6 +56,8 @@ export interface ClusterView {
     readonly live: boolean;
     /** The node announced its stop. */
     readonly stopped?: boolean;
+    /** The reason why the node has not joined, although it runs. */
+    readonly waiting?: string;
     /** The node's own report: whether it is cut off, and which peers it cannot reach. */
     readonly cutOff?: boolean | undefined;
     readonly unreachable?: readonly string[] | undefined;
@@ -226,8 +228,8 @@ function withRefusal(
 }
 
 /**
- * Lists the registered nodes and the absent ones that hold replicas, sorted by name. While a
- * partition has too few replicas, every missing node is listed.
+ * Lists the registered nodes and the absent ones that hold replicas, sorted by name. A missing
+ * node is also listed while it waits, or while a partition has too few replicas.
  */
 function nodesOf(
   described: ClusterDescription,
@@ -236,11 +238,14 @@ function nodesOf(
 ): ClusterView['nodes'] {
   const registered = new Set(described.nodes.map(({ name }) => name));
   const named = partitions.flatMap(({ replicas }) => replicas);
-  if (
-    partitions.some(({ replicas }) => replicas.length > 0 && replicas.length < described.copies)
-  ) {
-    named.push(...missingNodes(described.absent));
-  }
+  const lacksReplicas = partitions.some(
+    ({ replicas }) => replicas.length > 0 && replicas.length < described.copies,
+  );
+  named.push(
+    ...missingNodes(described.absent).filter(
+      (name) => lacksReplicas || described.waiting.has(name),
+    ),
+  );
   const missing = [...new Set(named)].filter((name) => !registered.has(name));
   const leads = Map.groupBy(partitions, ({ leader }) => leader);
   const gone = missing.map((name) => ({
@@ -266,7 +271,7 @@ function nodesOf(
       startedAt,
       ...(featureLevel !== undefined && { featureLevel }),
       live: description !== undefined,
-      ...(description === undefined && described.peerInfo.stopped.has(name) && { stopped: true }),
+      ...(description === undefined && absenceOf(name, described)),
       cutOff: description?.isCutOff,
       unreachable: description?.unreachable,
       draining: isDraining,
@@ -280,6 +285,15 @@ function nodesOf(
       ...(expiries?.length && { expiries }),
     };
   });
+}
+
+/** The known reason why a node does not respond. A node that waits has started since its stop. */
+function absenceOf(name: string, { waiting, peerInfo }: ClusterDescription) {
+  const reason = waiting.get(name);
+  if (reason !== undefined) {
+    return { waiting: reason };
+  }
+  return peerInfo.stopped.has(name) ? { stopped: true } : {};
 }
 
 /** The fields of a node's view about its free space. */

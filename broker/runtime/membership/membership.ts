@@ -32,6 +32,7 @@ import type { EventLog } from '../events/event-log.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 import { ClusterAdmission, RecordsDistrusted } from '../recovery/cluster-admission.ts';
 import { MemberStore } from '../recovery/store-with-member-metadata.ts';
+import { waitTextsByNode } from '../recovery/wait-reason-text.ts';
 import type { DiskSpaceMonitor } from '../store/disk-space-monitor.ts';
 import { ignoreFullDisk } from '../store/group-commit-journal.ts';
 import type { SyncLatencyMeter } from '../store/sync-latency-meter.ts';
@@ -203,6 +204,12 @@ export class Membership {
 
   get nodes(): RegisteredNodes {
     return this.#nodes;
+  }
+
+  /** The reason why each unregistered node waits, if it runs. */
+  get waitingPeers(): ReadonlyMap<string, string> {
+    const announcements = (this.isReachable && this.#coordinator?.announcements) || [];
+    return waitTextsByNode(announcements.filter(({ node }) => !this.#nodes.has(node)));
   }
 
   get replicationFactor(): number {
@@ -397,6 +404,7 @@ export class Membership {
       featureLevel: this.#options.hosted.catalog.log.state.featureLevel,
       copies: this.replicationFactor,
       absent: this.#absent,
+      waiting: this.waitingPeers,
       nodes: [{ name, isDraining, zone, description: own }, ...(await Promise.all(nodes))],
       bridged: this.connectivity.brokenLinks,
       remembered: (partition) => this.remembered(partition),

@@ -90,6 +90,8 @@ export interface ClusterDescription {
    */
   readonly copies: number;
   readonly absent: AbsentNodes;
+  /** The reason why each unregistered node waits, if it runs. */
+  readonly waiting: ReadonlyMap<string, string>;
   readonly featureLevel: number;
   /** Registered nodes. A node that does not respond has no description. */
   readonly nodes: readonly {

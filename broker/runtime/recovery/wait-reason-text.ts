@@ -1,4 +1,4 @@
-import type { WaitReason } from '../../core/cluster/recovery/store-admission.ts';
+import type { NodeAnnouncement, WaitReason } from '../../core/cluster/recovery/store-admission.ts';
 
 const keepAside =
   'Its data is kept whole. To join empty, stop the node, run chasqui storage set-aside, and start the node again.';
@@ -39,30 +39,43 @@ export function restoredText(
   return `ZooKeeper has no cluster at ${coordinatorUrl}, and this store was restored, or has failed. ${whole}${joinedAt && joinedAt !== coordinatorUrl ? ` ${repair}` : ''}`;
 }
 
+/** The reasons that can last while other nodes use the cluster. The others end at the next poll. */
+const lastingReasons: readonly WaitReason[] = ['leftOut', 'older', 'foreign'];
+
+/** The line of each node that waits for an operator, by name. The lines have no address. */
+export function waitTextsByNode(announcements: readonly NodeAnnouncement[]): Map<string, string> {
+  return new Map(
+    announcements.flatMap(({ node, reason }) =>
+      reason && lastingReasons.includes(reason) ? [[node, waitReasonText(reason)]] : [],
+    ),
+  );
+}
+
 /**
  * The one line that tells the operator why a node waits at the coordinator `coordinatorUrl`, and
  * what to do.
  */
 export function waitReasonText(
   reason: WaitReason,
-  coordinatorUrl: string,
-  joinedAt: string | undefined,
+  coordinatorUrl?: string,
+  joinedAt?: string,
 ): string {
+  const at = coordinatorUrl === undefined ? '' : ` at ${coordinatorUrl}`;
   const isElsewhere = joinedAt && joinedAt !== coordinatorUrl;
   const member = `a member of one${isElsewhere ? `, which it joined at ${joinedAt}` : ''}`;
   const move = isElsewhere ? ` To move the cluster here, see ${movePage}.` : '';
   switch (reason) {
     case 'missing':
-      return `ZooKeeper has no cluster at ${coordinatorUrl}, and this store is ${member}. Correct --coordinator, or bring ZooKeeper's data back. ${recover}${move}`;
+      return `ZooKeeper has no cluster${at}, and this store is ${member}. Correct --coordinator, or bring ZooKeeper's data back. ${recover}${move}`;
     case 'older':
-      return `The records at ${coordinatorUrl} are older than this store. Bring ZooKeeper's newest data back. ${recover}`;
+      return `The records${at} are older than this store. Bring ZooKeeper's newest data back. ${recover}`;
     case 'foreign':
-      return `ZooKeeper has another cluster at ${coordinatorUrl}, and this store is ${member}. Correct --coordinator, or give the other cluster its own path.`;
+      return `ZooKeeper has another cluster${at}, and this store is ${member}. Correct --coordinator, or give the other cluster its own path.`;
     case 'leftOut':
-      return `The cluster at ${coordinatorUrl} went on without this store, which may hold messages that the cluster lacks. ${keepAside}`;
+      return `The cluster${at} went on without this store, which may hold messages that the cluster lacks. ${keepAside}`;
     case 'othersWait':
-      return `ZooKeeper has no cluster at ${coordinatorUrl}, and members of one wait there. See their logs for what to do.`;
+      return `ZooKeeper has no cluster${at}, and members of one wait there. See their logs for what to do.`;
     case 'recovering':
-      return `chasqui cluster recover runs at ${coordinatorUrl}. The node continues when the recovery is finished.`;
+      return `chasqui cluster recover runs${at}. The node continues when the recovery is finished.`;
   }
 }

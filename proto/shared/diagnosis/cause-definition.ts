@@ -286,7 +286,7 @@ export interface ClusterHealth {
     readonly zone?: string;
     readonly live: boolean;
     readonly draining?: boolean;
-    /** The node's own words for why it has not joined. Only a client can learn them. */
+    /** The reason why the node has not joined, although it runs. */
     readonly waiting?: string;
     readonly stopped?: boolean;
     readonly cutOff?: boolean | undefined;

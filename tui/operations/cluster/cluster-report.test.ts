@@ -156,6 +156,15 @@ test('a node that waits to join is neither stopped nor down, and its own reason 
   assert.match(findings![0]!.text, /^n1 runs, but has not joined the cluster\..* No cluster\.$/);
 });
 
+test("a waiting node that the client cannot reach keeps the reason from its peer's view", () => {
+  const seen = viewOf('n2', { silent: ['n1'], reports: { n1: { waiting: 'Left out.' } } });
+  const stale = viewOf('n3', { silent: ['n1'], reports: { n1: { stopped: true } } });
+  assert.match(
+    textsOf(seen, stale)[0]!,
+    /^n1 runs, but has not joined the cluster\..* Left out\.$/,
+  );
+});
+
 test('a node that keeps stalling is the only finding, during a stall and directly after it', () => {
   const problems = [{ kind: 'node_pauses', outages: 4, lostMs: 8_000, withinMs: 20_000 }];
   const during = {

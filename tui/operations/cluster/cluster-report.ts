@@ -2,17 +2,14 @@ import { flappingNodes } from '../../../proto/shared/diagnosis/cluster/node-prob
 import type { CallOptions, Chasqui, Cluster } from '../../client/client.ts';
 import { type ClusterFinding, causesIn, findingOf } from './cluster-findings.ts';
 
-export type ReportedNode = Cluster['nodes'][number] & {
-  /** The node's own words for why it has not joined the cluster, although it runs. */
-  readonly waiting?: string;
-};
+export type ReportedNode = Cluster['nodes'][number];
+type WaitingNode = { readonly url: string; readonly reason: string };
 
 /**
  * The status of a cluster from the node that sees most of it, with the nodes that respond only to
  * this client, and with the causes in it.
  */
 export interface ClusterReport extends Cluster {
-  readonly nodes: ReportedNode[];
   readonly findings?: readonly ClusterFinding[];
 }
 
@@ -52,13 +49,12 @@ function isWhole({ coordinator, coordinatorReachable, nodes }: Cluster): boolean
 
 /**
  * Builds the report from the first response and from the `later` ones. A node's later view replaces
- * its first one. The cluster receives nothing from a node that waits, so only the client can tell
- * it from one that is stopped or down.
+ * its first one.
  */
 export function mergeClusterViews(
   first: Cluster,
   later: readonly Cluster[],
-  waiting: readonly { url: string; reason: string }[] = [],
+  waiting: readonly WaitingNode[] = [],
 ): ClusterReport {
   const named = [first, ...later].filter(({ id, node }) => id === first.id && node !== undefined);
   const views = [...new Map(named.map((view) => [view.node, view])).values()];
@@ -75,9 +71,7 @@ export function mergeClusterViews(
       const ownView = views.find((view) => view.node === node.name && view !== best);
       return isCutOff ? { ...node, stopped: false, cutOff: true } : withReach(node, ownView);
     }
-    const reason = waiting.find(
-      ({ url }) => url === node.address || url === node.advertised,
-    )?.reason;
+    const reason = waitReasonOf(node, waiting);
     if (reason !== undefined) {
       return { ...node, stopped: false, waiting: reason };
     }
@@ -85,6 +79,12 @@ export function mergeClusterViews(
   });
   const shown = { ...best, nodes };
   return { ...shown, findings: causesIn(shown).map(findingOf) };
+}
+
+/** A node's own words come first, because its peers learn only some reasons from ZooKeeper. */
+function waitReasonOf(node: ReportedNode, waiting: readonly WaitingNode[]): string | undefined {
+  const own = waiting.find(({ url }) => url === node.address || url === node.advertised);
+  return own?.reason ?? node.waiting;
 }
 
 /** Adds whom a node cannot reach in its own view. The widest view may lack its report. */

@@ -3,7 +3,6 @@ import { readFile } from 'node:fs/promises';
 import type { Logger } from 'pino';
 import { eventHelp } from '../proto/event-table.ts';
 import { limits } from '../proto/limits.ts';
-import { catalogPartition } from '../proto/log/partition-hash.ts';
 import {
   clusterDefaults,
   type RegistrationMode,
@@ -26,7 +25,6 @@ import { refuseLowPin } from './runtime/membership/refuse-old-releases.ts';
 import { NodeRuntime, type RuntimeOptions } from './runtime/node-runtime.ts';
 import { processCpuMs } from './runtime/queries/cpu-meter.ts';
 import { RecordsDistrusted } from './runtime/recovery/cluster-admission.ts';
-import { awaitedMembersText } from './runtime/recovery/wait-reason-text.ts';
 import { queueStats } from './runtime/stats/queue-stats.ts';
 import { isUnavailable } from './runtime/store/classify-store-errors.ts';
 import {
@@ -34,7 +32,6 @@ import {
   removeNodeFiles,
   writeNodeFile,
 } from './runtime/store/data-directory.ts';
-import { outageText } from './runtime/store/disk-space-monitor.ts';
 import { type MaintenanceSettings, maintenanceDefaults } from './runtime/store/maintenance.ts';
 import type { StoreIdentityGuard } from './runtime/store/store-identity-guard.ts';
 import { afterOn, machineClock, withinTime } from './runtime/time/clock.ts';
@@ -52,6 +49,7 @@ import { maintainAdminToken, openAuth, removeExpiredSessions } from './start/ope
 import { findListener, openListeners } from './start/open-listeners.ts';
 import { readPeerTls, readSettingFiles } from './start/read-credential-files.ts';
 import { releaseStartMemory } from './start/release-start-memory.ts';
+import { awaitedCatalogMembers, startWaitReason } from './start/start-wait-reason.ts';
 import { StartupStatusServer } from './start/startup-status-server.ts';
 import { type RunningNode, superviseNode } from './start/supervise-node.ts';
 import { isInUse } from './start/wait-as-standby.ts';
@@ -145,13 +143,16 @@ async function runOnce(
   const { events } = node.runtime;
   try {
     if (isDamagedFile(after)) {
+      let damage: string | undefined;
       const onWaiting = (reason: string) => {
+        damage = reason;
         events.record('node_waits', { reason });
-        node.statusServer.show(() => reason);
+        node.statusServer.show(() => damage);
       };
       events.record('store_set_aside', {
         file: (await setDamagedStoreAside(settings, onWaiting, node.clock, signal)) ?? '',
       });
+      damage = undefined;
     }
     // The listeners are loaded while the store opens in its own thread.
     await orAborted(signal, Promise.all([startRuntime(node), node.loadListeners()]));
@@ -228,6 +229,7 @@ async function assembleNode(
       log[level]({ event: code, ...facts, help: `docs/${eventHelp(code)}` }, text),
   );
   const certificates = new CertificateRenewal(log, (code, facts) => events.record(code, facts));
+  const waitReason = () => startWaitReason(settings, runtime);
   const runtime: NodeRuntime = new NodeRuntime({
     onJournalWritten: metrics.journalWrote,
     busyMs: () => performance.now() - performance.nodeTiming.idleTime,
@@ -247,7 +249,7 @@ async function assembleNode(
       about,
       certificates,
       guard,
-      statusServer,
+      onWaiting: () => statusServer.show(waitReason),
     })),
     acceptAlone: guard?.acceptAlone,
     acceptLoss: guard?.acceptLoss,
@@ -272,6 +274,7 @@ async function assembleNode(
     settings,
     files,
     loadListeners,
+    waitReason,
     stopping,
     failed,
     version,
@@ -335,7 +338,7 @@ interface Tools {
     'clusterId' | 'timelineId' | 'freeBytes' | 'reach' | 'health'
   >;
   readonly guard: StoreIdentityGuard | undefined;
-  readonly statusServer: StartupStatusServer;
+  readonly onWaiting: () => void;
   readonly certificates: CertificateRenewal;
 }
 
@@ -344,7 +347,7 @@ const initialPartitions = ({ partitions }: NodeSettings) => partitions ?? limits
 /** Creates the coordinator and, in a cluster, the peer network. */
 async function openCoordination(
   settings: NodeSettings,
-  { log, clock, onFailure, about, certificates, guard, statusServer }: Tools,
+  { log, clock, onFailure, about, certificates, guard, onWaiting }: Tools,
 ): Promise<Pick<RuntimeOptions, 'coordinator' | 'cluster'>> {
   const { node, cluster } = settings;
   if (cluster === undefined) {
@@ -397,7 +400,7 @@ async function openCoordination(
       replica: timers.replica,
       coordinatorUrl: cluster.coordinator,
       forgetFailure: guard?.forgetFailure,
-      onWaiting: (reason) => statusServer.show(() => reason),
+      onWaiting,
       given: cluster.given,
       keepAside: (storage, partitions) =>
         exportReplicas(storage, partitions, settings.data, new Date(clock.now())),
@@ -420,11 +423,12 @@ async function startRuntime({
   log,
   failed,
   statusServer,
+  waitReason,
 }: NodeParts): Promise<void> {
   const stopLogging = clock.every(waitingMs, () => {
-    log.info(waitingFor(settings, runtime));
+    log.info(waitReason());
     if (awaitedCatalogMembers(runtime).length > 0) {
-      statusServer.show(() => waitingFor(settings, runtime));
+      statusServer.show(waitReason);
     }
   });
   try {
@@ -445,42 +449,6 @@ function refuseOtherPartitions(wanted: number | undefined, actual: number): void
     'invalid',
     `There are ${actual} partitions, not ${wanted}: their number is fixed at the first start, so leave --partitions out.`,
   );
-}
-
-function waitingFor({ cluster, store }: NodeSettings, runtime: NodeRuntime): string {
-  const { membership, storage } = runtime;
-  if (storage.outage !== undefined) {
-    return outageText(storage.outage);
-  }
-  if (cluster === undefined) {
-    return `starting: reading the ${store.split(':')[0]} store`;
-  }
-  if (membership.admission?.waiting !== undefined) {
-    return membership.admission.waiting;
-  }
-  const awaited = awaitedCatalogMembers(runtime);
-  if (awaited.length > 0) {
-    return awaitedMembersText(awaited);
-  }
-  if (runtime.awaitedPeers.length > 0) {
-    return `waiting for a response from ${runtime.awaitedPeers.join(', ')}, to raise the feature level; stop any node that cannot be reached`;
-  }
-  if (membership.clusterIdentity !== undefined) {
-    return 'waiting for the catalog; if all its in-sync replicas are lost, run chasqui cluster recover';
-  }
-  const { size } = membership.nodes;
-  // With enough nodes the cluster exists already, and this node has not read it yet.
-  if (size === 0 || size >= cluster.expectNodes) {
-    return `waiting for ${cluster.coordinator}`;
-  }
-  return `waiting for nodes: ${size} of the ${cluster.expectNodes} that a new cluster needs are running`;
-}
-
-/** The catalog's members, if they are all down. Only they can lead it (replication.md, rule 5). */
-function awaitedCatalogMembers({ membership }: NodeRuntime): string[] {
-  const { inSync = [] } = membership.remembered(catalogPartition) ?? {};
-  const members = inSync.map(({ node }) => node);
-  return members.some((node) => membership.nodes.has(node)) ? [] : members.sort();
 }
 
 /** Stops waiting for `work` when `signal` aborts. The work itself continues. */

@@ -58,11 +58,12 @@ function createStore(
   { log, statusServer }: StoreDependencies,
   waitsUntil: AbortSignal,
 ): StorageAdapter {
+  const currentOutage = () => storage.outage && outageText(storage.outage);
   const onOutage = (reason: string) => {
     log.warn({ reason }, 'waiting for the database');
-    statusServer.show(() => storage.outage && outageText(storage.outage));
+    statusServer.show(currentOutage);
   };
-  const storage = openStorage(settings.store, {
+  const storage: StorageAdapter = openStorage(settings.store, {
     ...settings,
     waitsUntil,
     waitsAtStart: !settings.isAttended,

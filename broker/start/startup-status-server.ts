@@ -13,7 +13,8 @@ type Reason = () => string | undefined;
 export class StartupStatusServer {
   readonly #settings: PageSettings;
   readonly #log: Logger;
-  #reason: Reason = () => undefined;
+  /** The waits so far, the newest last. An earlier one may outlast a later one. */
+  readonly #reasons = new Set<Reason>();
   #pages: Promise<(() => void) | undefined>[] | undefined;
 
   constructor(settings: PageSettings, log: Logger) {
@@ -21,14 +22,21 @@ export class StartupStatusServer {
     this.#log = log;
   }
 
-  /** Opens the pages, unless they were closed. */
+  /** The sentence of the newest wait that is not over. */
+  readonly sentence = (): string => {
+    const sentences = Array.from(this.#reasons, (reason) => reason());
+    return sentences.findLast((sentence) => sentence !== undefined) ?? 'The node is starting.';
+  };
+
+  /** Adds a wait, and opens the pages unless they were closed. */
   show(reason: Reason): void {
-    this.#reason = reason;
+    this.#reasons.delete(reason);
+    this.#reasons.add(reason);
     const urls = this.#settings.listen.map((address) => new URL(address));
     this.#pages ??= urls
       .filter(({ protocol, port }) => ['http:', 'https:'].includes(protocol) && port !== '0')
       .map((url) =>
-        openStartupPage(url, this.#settings, () => this.#reason() ?? 'The node is starting.').catch(
+        openStartupPage(url, this.#settings, this.sentence).catch(
           (err: Error) => void this.#log.warn(err.message),
         ),
       );

@@ -25,12 +25,13 @@ export async function standBy(
   { log, statusServer, signal = new AbortController().signal }: StartDependencies,
 ): Promise<void> {
   let sentence: string | undefined;
+  const currentSentence = () => sentence;
   const onWaiting = (reason: string) => {
     const before = sentence;
     sentence = `This node is a standby: ${reason}`;
     if (sentence !== before) {
       log.info(sentence);
-      statusServer.show(() => sentence);
+      statusServer.show(currentSentence);
     }
   };
 

@@ -45,13 +45,7 @@ import { ignoreFullDisk } from '../store/group-commit-journal.ts';
 import { type After, sleepOn, withinTime } from '../time/clock.ts';
 import { reportReplica } from './report-replica.ts';
 import type { MemberStore } from './store-with-member-metadata.ts';
-import {
-  catalogText,
-  fullText,
-  notKeptText,
-  restoredText,
-  waitReasonText,
-} from './wait-reason-text.ts';
+import { fullText, notKeptText, restoredText, waitReasonText } from './wait-reason-text.ts';
 
 /** Interval at which a waiting node polls the coordinator. */
 const pollMs = 500;
@@ -80,8 +74,8 @@ export interface AdmissionSettings {
   readonly address: string;
   /** The URL of the coordinator. */
   readonly coordinatorUrl: string;
-  /** Called when the node begins to wait for its cluster's records, and when the reason changes. */
-  readonly onWaiting?: (sentence: string) => void;
+  /** Called when the node begins a wait that may need an operator. */
+  readonly onWaiting?: () => void;
   /**
    * Writes the catalog and these partitions of the store into a new file, and resolves with its
    * path.
@@ -120,6 +114,8 @@ export interface AdmissionDependencies extends AdmissionSettings {
 export class ClusterAdmission {
   /** The reason why the node waits, for the operator. Undefined once it is admitted. */
   waiting: string | undefined;
+  /** Whether the store was admitted without a catalog on which the node could start. */
+  lacksCatalog = false;
   /** Whether the store has a stamp from after this process registered. */
   isStamped = false;
   readonly #tools: AdmissionDependencies;
@@ -170,8 +166,9 @@ export class ClusterAdmission {
         this.waiting = undefined;
         await this.#refuseTwin(view);
         await this.#markAsMember(view);
-        if (this.#awaitsCatalog(view)) {
-          this.#tools.onWaiting?.(catalogText);
+        this.lacksCatalog = this.#awaitsCatalog(view);
+        if (this.lacksCatalog) {
+          this.#tools.onWaiting?.();
         }
         return;
       }
@@ -530,7 +527,7 @@ export class ClusterAdmission {
     }
     this.waiting = sentence;
     this.#tools.events.record('node_waits', { reason: sentence });
-    this.#tools.onWaiting?.(sentence);
+    this.#tools.onWaiting?.();
   }
 
   /**

@@ -4,7 +4,7 @@ import type {
   BrokerCausesQuery,
 } from '../../../proto/http/broker-causes.ts';
 import { limits } from '../../../proto/limits.ts';
-import { causesToBlame } from '../../../proto/shared/diagnosis/cluster/node-causes.ts';
+import { causesToBlame, neededNodes } from '../../../proto/shared/diagnosis/cluster/node-causes.ts';
 import { mergeErrors } from '../../../proto/shared/diagnosis/error-pattern.ts';
 import { instantOf } from '../../../proto/shared/diagnosis/format-text.ts';
 import { hasRetries } from '../../../proto/shared/diagnosis/groups/failed-attempt-rules.ts';
@@ -364,10 +364,11 @@ class ProblemSorter {
     const partitions = lacksDisk
       ? ports.map(({ partition }) => partition)
       : [Number(facts.partition)];
-    const replicas = partitions.flatMap(
-      (partition) => this.#cluster.partitions[partition]?.replicas ?? [],
-    );
-    const blamed = causesToBlame(this.#nodeCauses, replicas, lacksDisk, this.#cluster);
+    const cluster = { bridged: [], ...this.#cluster };
+    const nodes = partitions
+      .flatMap((partition) => cluster.partitions[partition] ?? [])
+      .flatMap((partition) => neededNodes(partition, cluster));
+    const blamed = causesToBlame(this.#nodeCauses, nodes, lacksDisk, cluster);
     return blamed.map(({ subject }) => subject);
   }
 

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { causesToBlame } from '../../../proto/shared/diagnosis/cluster/node-causes.ts';
+import { causesToBlame, neededNodes } from '../../../proto/shared/diagnosis/cluster/node-causes.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import { subjectOfReason } from './cause-headings.ts';
 import { nodeCauses } from './node-causes.ts';
@@ -200,6 +200,15 @@ test('an old replica that fails during a move is missing, but does not hold the 
   assert.equal(wordsOf({ n3: { live: false }, n4: {} }, true, [moveOf(5, 0)]), [
     ['n3 does not respond', '1 partition is missing a replica because of this.'],
   ]);
+});
+
+test('a partition that a recovery left with too few replicas also counts on the absent nodes', () => {
+  const partition = { partition: 1, leader: 'n1', replicas: ['n1'], inSync: ['n1'], minInSync: 2 };
+  const nodes = ['n1', 'n2', 'n3'].map((name) => ({ name, live: name === 'n1' }));
+  const cluster = { node: 'n1', coordinatorReachable: true, nodes, partitions: [], bridged: [] };
+
+  assert.equal(neededNodes(partition, { ...cluster, copies: 3 }), ['n1', 'n2', 'n3']);
+  assert.equal(neededNodes(partition, { ...cluster, copies: 1 }), ['n1']);
 });
 
 test.run();

@@ -351,10 +351,7 @@ function effectsOn(
   const complete = replicas.filter((node) => !isIncomplete(node)).length;
   const planned = plannedReplicas(partition, cluster.copies);
 
-  // After a recovery, a partition does not list an absent node among its replicas, but still counts
-  // on it.
-  const absent = cluster.nodes.map(({ name }) => name).filter((name) => !serving.includes(name));
-  const wanted = replicas.length < planned ? [...replicas, ...absent] : replicas;
+  const wanted = neededNodes(partition, cluster);
   const missing = complete < planned ? wanted.filter(isIncomplete) : [];
 
   const catchUps = partition.catchUps?.filter(({ node }) => !causeOf(node));
@@ -378,6 +375,18 @@ function effectsOn(
     // Without ZooKeeper, no replica can join an in-sync set.
     canCatchUp: cluster.coordinatorReachable,
   };
+}
+
+/**
+ * The nodes on which a partition counts. After a recovery, these include absent nodes that it does
+ * not list among its replicas.
+ */
+export function neededNodes(partition: Partition, cluster: ClusterHealth): readonly string[] {
+  const { replicas } = partition;
+  if (replicas.length >= plannedReplicas(partition, cluster.copies)) {
+    return replicas;
+  }
+  return [...replicas, ...absentNodes(cluster, () => true).map(({ node }) => node)];
 }
 
 /** The members of a partition that has no leader because all of them are absent (rule 5). */

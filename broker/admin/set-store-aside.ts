@@ -35,7 +35,7 @@ export async function setStoreAside(
   const advice = 'keep the store, and give the node an empty one with --store';
   if (isDatabaseUrl(store)) {
     throw invalid(
-      'The store is in a database server: save it with chasqui storage backup. Then drop the database, and create it again.',
+      'The store is in a database server: save it with chasqui storage backup. Then drop the database, create it again, and start the node.',
     );
   }
   const path = requireSqliteFile(store, advice);

@@ -130,7 +130,11 @@ test('the advice to give up a store names both choices, and what each loses', ()
 
   assert.match(adviceFor(1, 4), 'To keep the log of n1, run chasqui storage renew on n3');
   assert.match(adviceFor(1, 4), 'loses the confirmed messages of partitions 1 and 4 that only n3');
-  assert.match(adviceFor(1, 4), 'To keep the log of n3, stop n1 and n2, start n3, and run chasqui');
+  assert.match(adviceFor(1, 4), 'To keep the log of n3, stop n1 and n2, start n3, run chasqui');
+  assert.match(
+    adviceFor(1, 4),
+    /Then start n1 and n2.*storage set-aside on it, and start it again/,
+  );
   assert.match(adviceFor(0, 4), 'messages of partition 4, and the users, permissions and queues');
   assert.match(adviceFor(0), 'loses the users, permissions and queues that only n3');
 });
@@ -142,7 +146,10 @@ test('no store is given up while its leader may have committed nothing, and a me
     return causesOf({ n2: { live: false } }, [stuck]).find((cause) => cause.startsWith('n3'))!;
   };
 
-  assert.match(adviceFor({}), /Delete nothing on n3. Start n2, .* stop n1, and run chasqui/);
+  assert.match(
+    adviceFor({}),
+    /Delete nothing on n3. Start n2, .* stop n1, run chasqui.* Then start n1.*set-aside/,
+  );
   assert.not.match(adviceFor({}), 'renew');
   assert.match(adviceFor({ divergedFrom: 7 }), 'storage renew');
 });
@@ -166,7 +173,7 @@ test('a node that keeps a diverged replica after a move must first give away its
   const [cause, ...others] = causesOf({}, [moved, { partition: 2, ...only('n3') }]);
 
   assert.equal(others, []);
-  assert.match(cause!, 'Delete nothing on n3. Drain it');
+  assert.match(cause!, /Delete nothing on n3. Drain it.* drain n3 --undo/);
 });
 
 test.run();

@@ -43,11 +43,12 @@ async function stopAll(operator: Operator, last: string): Promise<void> {
 /** A lone node is elected 5 s after its start. It then serves cut off, or waits for its catalog. */
 const isElected = ({ output }: Served) => /"serving"|(waiting for the catalog.*){3}/s.test(output);
 
-/** Runs `cluster recover`, and accepts the loss that its plan names. */
-async function recoverWithLoss(operator: Operator): Promise<void> {
+/** Runs `cluster recover`, and accepts the loss that its plan names. Returns its notes. */
+async function recoverWithLoss(operator: Operator): Promise<string> {
   const [plan] = (await operator.recover('--dry-run', '--wait', '5s')).rows;
   const recovered = await operator.recover('--accept-loss', plan.code, '--wait', '5s');
   assert.is(recovered.exitCode, 0, recovered.errors);
+  return recovered.errors;
 }
 
 async function failuresAt(operator: Operator, name: string) {
@@ -209,22 +210,33 @@ async function diverge(operator: Operator): Promise<string[]> {
   return beforeRestore;
 }
 
-test('the sound log wins if the operator stops the leader and recovers, as why advises', () =>
+test('the advice of why to keep the sound log ends in a healthy cluster with that log', () =>
   withOperator(async (operator) => {
     const beforeRestore = await diverge(operator);
     const { advice } = (await failuresAt(operator, 'n1'))[0]!;
     assert.match(advice, /loses the confirmed messages of partitions [\d, and]+, and the users,/);
-    assert.match(
-      advice,
-      'To keep the log of n2, stop n1, start n2, and run chasqui cluster recover',
-    );
+    assert.match(advice, 'To keep the log of n2, stop n1, start n2, run chasqui cluster recover');
+    assert.match(advice, /Then start n1.* stop it, run chasqui storage set-aside on it, and start/);
 
     await operator.stop(['n2']);
     await operator.stop(['n1']);
     await operator.launch('n2');
-    await recoverWithLoss(operator);
+    assert.match(await recoverWithLoss(operator), /n1 cannot join .* chasqui storage set-aside/);
     await operator.ready(['n2']);
-    assert.equal(await operator.waiting('q0'), beforeRestore.sort());
+
+    await (await operator.launch('n1')).waits(/went on without this store/);
+    await untilFailures(operator, 'n2', ['n1 runs, but has not joined the cluster']);
+    assert.match((await failuresAt(operator, 'n2'))[0]!.advice, 'run chasqui storage set-aside');
+
+    await operator.stop(['n1']);
+    await operator.follow('troubleshooting', 'A store was left out', 'n1');
+    await operator.start(['n1']);
+    await operator.inSync();
+    await untilFailures(operator, 'n2', []);
+
+    operator.confirmed.set('q0', beforeRestore);
+    await operator.send(1, ['q0']);
+    await operator.expectAll(['q0']);
     assert.equal(await operator.waiting('late'), []);
   }));
 

@@ -82,6 +82,9 @@ export const recover = defineCommand({
     await context.confirm();
     await withStartErrors(session.carryOut(plan));
     yield { recovered: true };
+    for (const step of remainingSteps(row)) {
+      context.note(step);
+    }
   },
 });
 
@@ -150,6 +153,24 @@ function rowText(row: RecoveryRow): string {
   return row.recovered
     ? 'Recovered. The nodes continue by themselves; chasqui cluster status --wait returns when all replicas are in sync.'
     : 'Nothing to recover: ZooKeeper has the cluster, and every partition has an in-sync replica on a registered node.';
+}
+
+/** The steps for the nodes that took no part. The cluster is not healthy without them. */
+function remainingSteps({ scope, missing }: Plan): string[] {
+  return missing.flatMap(({ node, why }) => {
+    const setAside = 'run chasqui storage set-aside on it, and start it';
+    if (why === 'belongs to another history') {
+      return `${node} cannot join with its store: stop it, ${setAside}.`;
+    }
+    if (why !== 'did not answer') {
+      return [];
+    }
+    const rejoin =
+      scope === 'cluster'
+        ? `${node} cannot join with its old store: while it is stopped, ${setAside}.`
+        : `Start ${node}.`;
+    return `${rejoin} If it is lost for good, replace it, or run chasqui cluster drain ${node}.`;
+  });
 }
 
 /** The limits of work that spans two partitions, when they continue from different moments. */

@@ -23,7 +23,7 @@ export const restore = defineCommand({
   details: [
     'The command first verifies the backup, and keeps the old contents as an SQLite file. Delete that file when you no longer need it.',
     'A database keeps its name. No node starts on an interrupted restore: run the command again.',
-    'In a running cluster, the node then fetches what the backup lacks. To restore a whole cluster, run chasqui cluster recover next.',
+    'Then start the node. In a running cluster, it fetches what the backup lacks. To restore a whole cluster, restore and start all nodes, and run chasqui cluster recover.',
   ].join('\n'),
   arguments: { file: one('A file from chasqui storage backup') },
   options: storeOptions,

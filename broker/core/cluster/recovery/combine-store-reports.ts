@@ -140,9 +140,9 @@ function noUsableStore(
     return `${node} belongs to another ${ofCluster.includes(report) ? 'timeline' : 'cluster'}`;
   });
   const advice =
-    "Start the nodes that have the cluster's data, or restore backups with chasqui storage restore";
+    "Start the nodes that have the cluster's data, or restore backups with chasqui storage restore on stopped nodes and start them";
   return new RecoveryRefusal(
-    `No store that has reported can take part: ${seen.join(', ')}. ${advice}.`,
+    `No store that has reported can take part: ${seen.join(', ')}. ${advice}. Then run this command again.`,
   );
 }
 
@@ -181,7 +181,7 @@ function reportsOfCluster(view: CoordinatorView, reports: readonly StoreReport[]
   if (ids.size > 1) {
     const nodes = members.map(({ node, cluster }) => `${node} of ${cluster?.id}`).join(', ');
     throw new RecoveryRefusal(
-      `Nodes of several clusters wait here: ${nodes}. Stop those that do not belong here.`,
+      `Nodes of several clusters wait here: ${nodes}. Stop those that do not belong here, and run the command again.`,
     );
   }
   return reports.filter(({ cluster }) => cluster !== undefined && ids.has(cluster.id));

@@ -100,7 +100,7 @@ export function planRecovery(
   const catalog = choose(catalogPartition, survey, true);
   if (isWhole && !catalog.winner?.content?.definitions) {
     throw new RecoveryRefusal(
-      'No node has an intact replica of the catalog. Restore a backup on one node first.',
+      'No node has an intact replica of the catalog. Stop one node, run chasqui storage restore on it, start it, and run this command again.',
     );
   }
   const choices = numbers.map((partition) => choose(partition, survey, isWhole));
@@ -170,7 +170,7 @@ function choose(
   const first = ranked[0]?.store ?? without[0] ?? (mayCut ? rotated[0] : undefined);
   if (first === undefined) {
     throw new RecoveryRefusal(
-      `Every replica of partition ${partition} is damaged. Add a node with an empty store first.`,
+      `Every replica of partition ${partition} is damaged. Start a further node with an empty store, and run the command again.`,
     );
   }
   const placed = rotated.filter(

@@ -78,9 +78,15 @@ function awaitedMembers(name: string, partition: Partition, { nodes }: ClusterHe
   return partition.inSync.filter((member) => !nodes.some((one) => one.name === member && one.live));
 }
 
+/** The steps after a recovery without the `others`. It may refuse their stores from then on. */
+const rejoinWords = (others: string): string =>
+  `Then start ${others}. If a node says that the cluster went on without its store, stop it, run chasqui storage set-aside on it, and start it again.`;
+
+const recoverWords = 'run chasqui cluster recover, and accept the loss as it says';
+
 /** The advice while a member can still take over. */
-function waitWords({ startFirst, others }: Partial<Divergence>): string {
-  return `Start ${startFirst}, which may take over without a loss. If that is impossible, stop ${others}, and run chasqui cluster recover.`;
+function waitWords({ startFirst, others = 'the other nodes' }: Partial<Divergence>): string {
+  return `Start ${startFirst}, which may take over without a loss. If that is impossible, stop ${others}, ${recoverWords}. ${rejoinWords(others)}`;
 }
 
 /** The advice for two logs that both have committed entries of their own. */
@@ -94,12 +100,15 @@ function choiceWords(facts: Partial<Divergence>): string {
   const lost = losses.filter(Boolean).join(', and ') || 'the confirmed messages';
 
   return [
-    drainFirst && 'Drain it, because some partitions have no other replica.',
+    drainFirst &&
+      `Drain it with chasqui cluster drain ${node} --wait, because some partitions have no other replica.`,
     'Stop it, and save its store with chasqui storage backup. Then choose one log.',
     `To keep the log of ${leaders}, run chasqui storage renew on ${node}, and start it.`,
     `That loses ${lost} that only ${node} may have. You can resend messages from the saved store.`,
-    `To keep the log of ${node}, stop ${others}, start ${node}, and run chasqui cluster recover.`,
+    `To keep the log of ${node}, stop ${others}, start ${node}, ${recoverWords}.`,
     'That loses what was confirmed since the store went back.',
+    rejoinWords(others),
+    drainFirst && `After either choice, run chasqui cluster drain ${node} --undo.`,
   ]
     .filter(Boolean)
     .join(' ');

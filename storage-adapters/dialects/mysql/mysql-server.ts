@@ -364,6 +364,12 @@ function binaryLogSecondsOf(variables: Variables): number {
   return seconds || Number(variables.expire_logs_days ?? 0) * 86_400;
 }
 
+/**
+ * The values of `innodb_doublewrite` with which a server can repair a torn page. MariaDB's `fast`
+ * skips the sync, and MySQL's `DETECT_ONLY` keeps no copy.
+ */
+const safeDoublewrite = ['1', 'ON', 'TRUE', 'DETECT_AND_RECOVER'];
+
 function durabilityOf(reported: ReportedDurability): ServerSettings {
   const {
     innodb_flush_log_at_trx_commit: flush,
@@ -376,7 +382,7 @@ function durabilityOf(reported: ReportedDurability): ServerSettings {
   if (flush !== 1 && flush !== 3) {
     weak.push(`innodb_flush_log_at_trx_commit is ${flush} and must be 1`);
   }
-  if (isOff(doublewrite) || doublewrite === 'DETECT_ONLY') {
+  if (!safeDoublewrite.includes(String(doublewrite).toUpperCase())) {
     weak.push(`innodb_doublewrite is ${doublewrite} and must be ON`);
   }
   // After a crash, a commit that is in the InnoDB log but not in the binary log is rolled back.

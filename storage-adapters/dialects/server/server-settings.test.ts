@@ -78,10 +78,6 @@ test('each setting that may lose a commit is named with the value that it needs'
     await judge(postgres, { full_page_writes: 'off' }),
     'full_page_writes is off and must be on',
   );
-  assert.is(
-    await judge(mysql, { innodb_doublewrite: 'OFF' }),
-    'innodb_doublewrite is OFF and must be ON',
-  );
   assert.is(await judge(mysql, { sync_binlog: 0 }), 'sync_binlog is 0 and must be 1');
   assert.is(
     await judge(mysql, { sync_binlog: 0, logBin: 0 }),
@@ -89,6 +85,18 @@ test('each setting that may lose a commit is named with the value that it needs'
     'without the log it says nothing',
   );
   assert.is(await judge(mysql, { innodb_flush_log_at_trx_commit: 3 }), '', 'stricter than 1');
+});
+
+test('only the known good values of innodb_doublewrite pass as durable', async () => {
+  for (const value of [1, 'ON', 'TRUE', 'DETECT_AND_RECOVER']) {
+    assert.is(await judge(mysql, { innodb_doublewrite: value }), '');
+  }
+  for (const value of [0, 'OFF', 'FALSE', 'DETECT_ONLY', 'fast', 'of a later version']) {
+    assert.is(
+      await judge(mysql, { innodb_doublewrite: value }),
+      `innodb_doublewrite is ${value} and must be ON`,
+    );
+  }
 });
 
 test('the notice of a binary log says how long the server keeps it', async () => {

@@ -7,6 +7,7 @@ import type { DatabaseServer, ServerConnection } from '../dialects/server/databa
 import { runTransaction } from '../dialects/server/run-transaction.ts';
 import { type DatabaseAddress, parseDatabaseAddress } from '../dialects/server/server-address.ts';
 import { packBatches } from '../log-segment.ts';
+import { serverOf } from '../open-storage.ts';
 import { beginBoot } from '../queries/node-row.ts';
 import { readPartitions } from '../queries/partition-rows.ts';
 import {
@@ -120,6 +121,36 @@ export function registerLongLog(
       await tryAll(run, 1, length + 1);
     } finally {
       await connection.close();
+    }
+  });
+}
+
+/** Registers the test for statistics of PostgreSQL that take a long log for an empty one. */
+export function registerRefilledLog(test: RegisterTest, server: () => Promise<TestServer>): void {
+  test('a log that was analyzed while large but nearly empty is still read by its keys', async () => {
+    const count = 20_000;
+    const fill = `${lengthen} and a.i <= ${count / 1_000} and last_offset = 0`;
+
+    for (const mode of ['force_custom_plan', 'force_generic_plan']) {
+      const { url, database, rig } = await emptyDatabase(server);
+      const first = [sampleBatch({ partition: 1, from: 0 })];
+      await withStore(url, (adapter) => adapter.append(first), { acceptWeakDurability: true });
+      const purge = 'delete from log_segments where last_offset > 0';
+      const analyze = 'vacuum (analyze, truncate false) log_segments';
+      for (const sql of [stopAutovacuum, fill, purge, analyze, fill]) {
+        await rig.ask(database, sql);
+      }
+
+      const postgres = serverOf(url);
+      const connection = await postgres.connect();
+      try {
+        await connection.command(`set plan_cache_mode = ${mode}`);
+        const run: Run = (what, query) =>
+          runWatched(connection, postgres.beginWrite, rowsRead.postgres, what, query);
+        await tryAll(run, 1, count + 1);
+      } finally {
+        await connection.close();
+      }
     }
   });
 }

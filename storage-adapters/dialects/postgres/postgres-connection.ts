@@ -186,11 +186,28 @@ export class PostgresConnection extends ServerConnection {
     let position = 0;
     const prepared = {
       name: `q${this.#prepared.size}`,
-      text: sql.replaceAll('?', () => `$${++position}`),
+      text: withKeyLookups(sql.replaceAll('?', () => `$${++position}`)),
     };
     this.#prepared.set(sql, prepared);
     return prepared;
   }
+}
+
+/**
+ * Turns a select that ends with an `in` list of numbers into one lookup for each number. Other SQL
+ * stays as it is.
+ *
+ * If the statistics say that a partition is nearly empty, PostgreSQL scans it and uses the list only
+ * as a filter. They say that after a purge, until the next analysis. A range around the list would
+ * not help scattered keys. `offset 0` keeps the planner from turning the lookups into a join.
+ */
+function withKeyLookups(sql: string): string {
+  const [, select, list] = /^(select .+ and "\w+") in \(([$\d, ]+)\)$/.exec(sql) ?? [];
+  if (select === undefined) {
+    return sql;
+  }
+  return `select found.* from (select distinct unnest(array[${list}]::bigint[])) as wanted (key),
+    lateral (${select} = wanted.key offset 0) as found`;
 }
 
 /** SQL that runs an update, and selects its row's new address. It fails if there is no such row. */

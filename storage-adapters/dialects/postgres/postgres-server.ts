@@ -33,8 +33,9 @@ const lockKey = { classid: 0x63686173, objid: 0x717569 };
  * Settings of every session, whatever defaults the server, the database or the user has.
  * - Bytes come as hex, the only form that `parsers` reads.
  * - No table scans or sorts: statistics lag behind a fast-growing log and mislead the planner.
- *   Every query has an index, and a guard has its row's address. One bad plan remains: if a large
- *   table was analyzed while nearly empty, an `in` list scans a partition until the next analysis.
+ *   Every query has an index, and a guard has its row's address. See also `withKeyLookups`. One bad
+ *   plan remains: if a table of checkpoints was analyzed while nearly empty, a statement may scan a
+ *   partition's rows in it until the next analysis. Those tables are far smaller than the log.
  * - No JIT: compiling a statement would take a hundred times as long as running it.
  * - A lock timeout turns a forgotten lock into an error, not an endless wait.
  * - Only a client's silence ends a session: the writer's session holds the lock of the store.

@@ -1,5 +1,5 @@
 import { registerStoreTests } from '../../conformance/register-with-uvu.ts';
-import { registerLongLog } from '../../test/long-log.ts';
+import { registerLongLog, registerRefilledLog } from '../../test/long-log.ts';
 import { registerPipelinedCommits } from '../../test/pipelined-commits.ts';
 import { registerPublicRoles } from '../../test/postgres-public-roles.ts';
 import { registerRowAddress } from '../../test/postgres-row-address.ts';
@@ -11,6 +11,7 @@ const { kind, server, test } = postgresStores();
 
 registerStoreTests(kind, test);
 registerLongLog('postgres', test, server, PostgresServer);
+registerRefilledLog(test, server);
 registerPipelinedCommits(test, server);
 registerRowAddress(test, server);
 registerPublicRoles(test, server);

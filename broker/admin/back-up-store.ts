@@ -28,22 +28,29 @@ const backupEdit = (now: number | undefined) => ({
     }),
 });
 
+export interface WrittenBackup {
+  readonly bytes: number;
+  /** The reason for which the backup may lack confirmed messages. Undefined if it has them all. */
+  readonly warning: string | undefined;
+}
+
 /**
- * Backs up a built-in store, which may be in use, to an SQLite file and returns its size in bytes.
- * A member's backup gets the date `now`. Rejects with `StorageError`.
+ * Backs up a built-in store, which may be in use, to an SQLite file. A member's backup gets the date
+ * `now`. Rejects with `StorageError`.
  */
 export async function backUpStore(
   store: string,
   to: string,
   options: BackupOptions,
   now?: Date,
-): Promise<number> {
+): Promise<WrittenBackup> {
   const editing = { ...options, edit: backupEdit(now?.getTime()) };
+  let warning: string | undefined;
   if (isDatabaseUrl(store)) {
-    await backUpServer(serverOf(store), to, editing);
+    warning = await backUpServer(serverOf(store), to, editing);
   } else {
     const advice = 'stop the node, and run chasqui storage copy with --plugin';
     await backUpSqlite(requireSqliteFile(store, advice), to, editing);
   }
-  return statSync(to).size;
+  return { bytes: statSync(to).size, warning };
 }

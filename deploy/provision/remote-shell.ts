@@ -108,8 +108,8 @@ export class RemoteShell {
     return spawnSsh(this.#login, `${sudo}sh -c ${shellQuote(command)}`);
   }
 
-  /** Waits for a command of `spawn`, and reads its stderr. Rejects with `RemoteCommandError`. */
-  async untilDone(child: ChildProcessWithoutNullStreams): Promise<void> {
+  /** Waits for a command of `spawn`, and returns its stderr. Rejects with `RemoteCommandError`. */
+  async untilDone(child: ChildProcessWithoutNullStreams): Promise<string> {
     const exit = new Promise<number | null>((resolve, reject) => {
       child.once('close', resolve);
       child.on('error', ({ message }) => reject(new PreflightError(`cannot run ssh: ${message}`)));
@@ -120,5 +120,6 @@ export class RemoteShell {
     if (status !== 0) {
       throw new RemoteCommandError(this.#name, status, errors.trim() || `exit code ${status}`);
     }
+    return errors;
   }
 }

@@ -15,6 +15,7 @@ import { sql } from '../generated/sql.ts';
 import { migrationsTable } from '../migrate-store.ts';
 import { invalid } from '../partition-rules.ts';
 import { readNodeIdentity } from '../queries/node-row.ts';
+import { StorageError } from '../storage-adapter.ts';
 import { mebibyte, type StoreDisk } from './backup-space-guard.ts';
 import { BackupTableWriter } from './backup-table-writer.ts';
 import { requireAllRows } from './postgres-row-access.ts';
@@ -34,17 +35,14 @@ export interface ServerSpace {
   readonly disk: (StoreDisk & { readonly hasBinaryLog: boolean }) | undefined;
 }
 
-/**
- * Runs `body` with a session on the primary server. Converts the server's errors to StorageErrors.
- */
+/** Runs `body` with a session. Converts the server's errors to StorageErrors. */
 export async function withSession<T>(
   server: DatabaseServer,
   body: (connection: ServerConnection) => Promise<T>,
 ): Promise<T> {
   let connection: ServerConnection | undefined;
   try {
-    // A replica may lack the newest writes.
-    connection = await server.connect((opened) => server.requirePrimary(opened));
+    connection = await server.connect((opened) => server.requireSupported(opened));
     return await body(connection);
   } catch (error) {
     throw error instanceof ServerError ? toStorageError(error) : error;
@@ -79,14 +77,21 @@ export async function measureServer(
 /**
  * Writes one snapshot of the store in a database server to the new SQLite file `to`. It takes no
  * lock and writes nothing to the server, so a node may run or start meanwhile.
+ *
+ * A known replica is refused. Any other read-only server is backed up, because a cutover needs that.
+ * But it may be a replica too, or a former primary. The result is then a warning for the operator.
  */
 export function backUpServer(
   server: DatabaseServer,
   to: string,
   options: BackupOptions,
-): Promise<void> {
+): Promise<string | undefined> {
   requireNewFile(to);
   return withSession(server, async (connection) => {
+    const readOnly = await server.readReadOnlyCause(connection);
+    if (readOnly?.isReplica) {
+      throw new StorageError('unavailable', `${server.location} ${readOnly.text}`);
+    }
     if (server instanceof PostgresServer) {
       await requireAllRows(connection, [...tablesOfStore, migrationsTable], ['select']);
     }
@@ -105,6 +110,10 @@ export function backUpServer(
       tables.commit();
     };
     await writeBackup({ bytes: size.bytes, isSizeKnown: false, disk, copy }, to, options);
+    return (
+      readOnly &&
+      `${server.location} is read-only. If it is a replica or a former primary, the backup may lack confirmed messages.`
+    );
   });
 }
 

@@ -40,7 +40,7 @@ export function withLockedDatabase<T>(
 ): Promise<T> {
   return withSession(server, async (connection) => {
     await server.requireOwnSession?.(connection);
-    await server.requireWritable(connection);
+    await server.requirePrimary(connection);
     await new ServerLock(server).take(connection);
     const recreateSql = await server.readRecreateSql(connection);
 

@@ -7,8 +7,8 @@
 // may have another data directory.
 //
 // A false alarm does harm, because its advice is a restore. So both numbers must be current. A
-// start locks the row before it reads its number, and a node compares only on a new session, which
-// waits for a lagging replication group.
+// start locks the row before it reads its number, and a node compares only on a new session with
+// a primary. Such a session waits for a lagging replication group.
 
 import { bootsMax } from '../boot-history.ts';
 import { sql } from '../generated/sql.ts';

@@ -40,8 +40,8 @@ export async function withProxiedStore(
 }
 
 /** The error message of a store that refuses to open. */
-export async function openErrorOf(url: string): Promise<string> {
-  const adapter = openStorage(url);
+export async function openErrorOf(url: string, options: StorageOptions = {}): Promise<string> {
+  const adapter = openStorage(url, options);
   const message = await adapter.open().then(
     () => 'opened',
     (error: Error) => error.message,

@@ -225,13 +225,19 @@ async function writeFile(
   onProgress: () => void,
 ): Promise<WrittenFile> {
   let written = 0;
-  await work.runStorageCommand('backup', signal, (bytes) => {
+  const notes = await work.runStorageCommand('backup', signal, (bytes) => {
     if (bytes !== written) {
       written = bytes;
       onProgress();
     }
     progress.show(work.server.name, `writing ${bytesText(bytes)}`);
   });
+
+  // A new set displaces older ones, so it takes no file that may lack messages.
+  const [warning] = /^.* is read-only\b.*/m.exec(notes) ?? [];
+  if (warning !== undefined) {
+    throw new ProvisionError(warning);
+  }
   return { work, bytes: await work.fileSize(signal), cluster: await work.fileCluster(signal) };
 }
 

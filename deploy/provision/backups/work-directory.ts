@@ -77,7 +77,7 @@ export class WorkDirectory {
   /** The directory's path on the server. */
   readonly path: Promise<string>;
   readonly #owner: ChildProcessWithoutNullStreams;
-  readonly #closed: Promise<void>;
+  readonly #closed: Promise<unknown>;
   readonly #heartbeats: NodeJS.Timeout;
 
   constructor(server: Server) {
@@ -103,12 +103,12 @@ export class WorkDirectory {
     await this.server.remote.run(`printf %s ${text} | with_password > ${path}/settings`);
   }
 
-  /** Backs the store up into the directory's file, or restores that file. */
+  /** Backs the store up into the directory's file, or restores that file. Returns the stderr. */
   runStorageCommand(
     verb: 'backup' | 'restore',
     signal: AbortSignal,
     onBytes: (bytes: number) => void = () => {},
-  ): Promise<void> {
+  ): Promise<string> {
     const command = `${program} storage ${verb} --data ${dataDirectory} --config settings ${fileName}`;
     return this.#call(commandScript(command), signal, ({ stdout }) =>
       readValues(stdout, (bytes) => onBytes(Number(bytes))),
@@ -129,16 +129,16 @@ export class WorkDirectory {
     return this.#valueOf(`sha256sum ${fileName} | cut -d ' ' -f 1`, signal);
   }
 
-  upload(content: AsyncIterable<Buffer>, signal: AbortSignal): Promise<void> {
-    return this.#call(`cat > ${fileName}`, signal, ({ stdin, stdout }) => {
+  async upload(content: AsyncIterable<Buffer>, signal: AbortSignal): Promise<void> {
+    await this.#call(`cat > ${fileName}`, signal, ({ stdin, stdout }) => {
       stdout.resume();
       // If the command ends before its input does, its exit code tells why.
       pipeline(Readable.from(content), stdin).catch(() => {});
     });
   }
 
-  download(onChunk: (chunk: Buffer) => Promise<void>, signal: AbortSignal): Promise<void> {
-    return this.#call(`printf %s ${marker}; cat ${fileName}`, signal, async ({ stdout }) => {
+  async download(onChunk: (chunk: Buffer) => Promise<void>, signal: AbortSignal): Promise<void> {
+    await this.#call(`printf %s ${marker}; cat ${fileName}`, signal, async ({ stdout }) => {
       for await (const chunk of afterMarker(stdout)) {
         await onChunk(chunk);
       }
@@ -168,12 +168,12 @@ export class WorkDirectory {
     return result;
   }
 
-  /** Runs a script in the directory, while `use` handles its streams. */
+  /** Runs a script in the directory, while `use` handles its streams. Returns its stderr. */
   async #call(
     script: string,
     signal: AbortSignal,
     use: (ssh: ChildProcessWithoutNullStreams) => Promise<void> | void,
-  ): Promise<void> {
+  ): Promise<string> {
     const { remote } = this.server;
     const enter = `cd ${await this.path} 2> /dev/null || { echo ${shellQuote(lostText)} >&2; exit 1; }`;
     signal.throwIfAborted();
@@ -182,7 +182,8 @@ export class WorkDirectory {
     using _abort = addAbortListener(signal, () => killSsh(ssh));
 
     try {
-      await Promise.all([remote.untilDone(ssh), use(ssh)]);
+      const [errors] = await Promise.all([remote.untilDone(ssh), use(ssh)]);
+      return errors;
     } finally {
       killSsh(ssh);
     }

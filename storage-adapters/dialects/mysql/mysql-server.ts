@@ -11,6 +11,7 @@ import {
   type DriverSession,
   lockTimeoutSeconds,
   nameBytesMax,
+  type ReadOnlyCause,
   type ServerConnection,
   type ServerSettings,
   sessionTimeoutSeconds,
@@ -61,10 +62,13 @@ const ownSettings = {
  */
 const lockName = `concat('chasqui-', left(sha2(database(), 256), 40))`;
 
-/** The variables that make a server read-only. */
+/**
+ * The variables that make a server read-only. A reader of Amazon Aurora has only the first.
+ * `super_read_only` turns `read_only` on too.
+ */
 const readOnlyVariables = [
-  'read_only',
   'innodb_read_only',
+  'read_only',
   'transaction_read_only',
   'tx_read_only',
 ];
@@ -74,7 +78,6 @@ type Variables = Readonly<Record<string, string | undefined>>;
 
 interface Reported {
   readonly version: string;
-  readonly readOnly: number | string;
   readonly packetBytes: number;
 }
 
@@ -152,20 +155,17 @@ export class MysqlServer extends DatabaseServer {
     }
   }
 
-  async requirePrimary(connection: ServerConnection): Promise<void> {
+  async requireSupported(connection: ServerConnection): Promise<void> {
     const rows = await connection.run(
-      `select version() as "version", @@global.read_only as "readOnly", @@global.max_allowed_packet as "packetBytes"`,
+      `select version() as "version", @@global.max_allowed_packet as "packetBytes"`,
       [],
     );
-    const { version, readOnly, packetBytes } = rows[0] as unknown as Reported;
+    const { version, packetBytes } = rows[0] as unknown as Reported;
     const [major = 0, minor = 0] = version.split('.').map(Number.parseFloat);
     const isMariadb = version.includes('MariaDB');
     const isOld = isMariadb ? major < 10 || (major === 10 && minor < 11) : major < 8;
     if (isOld) {
       throw this.unfit(`is version ${version}; MySQL 8 or MariaDB 10.11 is needed, or newer`);
-    }
-    if (!isOff(readOnly)) {
-      throw this.takesNoWrites('is read-only, as replicas are; name the primary server');
     }
     if (packetBytes < packetBytesMin) {
       throw this.unfit(
@@ -174,12 +174,17 @@ export class MysqlServer extends DatabaseServer {
     }
   }
 
-  async requireWritable(connection: ServerConnection): Promise<void> {
+  async readReadOnlyCause(connection: ServerConnection): Promise<ReadOnlyCause | undefined> {
     const variables = await readVariables(connection, readOnlyVariables);
     const name = readOnlyVariables.find((name) => !isOff(variables[name] ?? 'OFF'));
-    if (name !== undefined) {
-      throw this.takesNoWrites(`is read-only (${name} is on)`);
+    if (name === undefined) {
+      return undefined;
     }
+    // Only a user with global privileges could ask whether the server replicates.
+    return {
+      text: `is read-only (${name} is on); if it is a replica, name the primary server`,
+      isReplica: name === 'innodb_read_only',
+    };
   }
 
   async readTables(connection: ServerConnection): Promise<string[]> {

@@ -1,6 +1,9 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { withPostgres } from '../../../broker/test/rig/databases/with-postgres.ts';
 import { sampleBatch, unlimited } from '../../conformance/sample-rows.ts';
+import { registerLaggingReaders } from '../../test/lagging-readers.ts';
 import { registerServerFailures } from '../../test/server-failures.ts';
 import { postgresServer, type TestServer } from '../../test/server-stores.ts';
 import { emptyDatabase, openErrorOf, withProxiedStore, withStore } from '../../test/with-store.ts';
@@ -59,6 +62,18 @@ registerServerFailures(test, server, {
       'sslmode=prefer&channel_binding=prefer',
     ],
     refusal: 'no encryption',
+  },
+});
+
+registerLaggingReaders(test, server, {
+  withServer: withPostgres,
+  asAdministrator: (url) => url,
+  starts: {
+    'is read-only': ({ process }) => process.start('-c', `${readOnly}=on`),
+    'is a replica': ({ process, data }) => {
+      writeFileSync(join(data, 'standby.signal'), '');
+      return process.start();
+    },
   },
 });
 

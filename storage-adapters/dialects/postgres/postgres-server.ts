@@ -10,6 +10,7 @@ import {
   type DriverSession,
   lockTimeoutSeconds,
   queryTimeoutMs,
+  type ReadOnlyCause,
   type ServerConnection,
   type ServerSettings,
   sessionTimeoutSeconds,
@@ -86,8 +87,6 @@ const isReadOnly = `coalesce(
     order by setrole desc, setdatabase desc limit 1),
   ${readOnlyDefault})::boolean`;
 
-const readOnlyText = 'is read-only (default_transaction_read_only is on)';
-
 /** SQL for any text. In hex, it needs no escaping. */
 const literalOf = (text: string): string =>
   `convert_from(decode('${Buffer.from(text).toString('hex')}', 'hex'), 'utf8')`;
@@ -117,10 +116,9 @@ const putSchemaFirst = (lastUsed: string): string =>
 
 type DriverConfig = ClientConfig & { readonly connection?: Connection };
 
-interface Reported {
-  readonly version: number;
+interface ReportedRole {
   readonly isReplica: number;
-  readonly readOnly: string;
+  readonly isReadOnly: number;
 }
 
 interface ReportedFiles {
@@ -227,35 +225,38 @@ export class PostgresServer extends DatabaseServer {
     );
   }
 
-  async requirePrimary(connection: ServerConnection): Promise<void> {
+  async requireSupported(connection: ServerConnection): Promise<void> {
     const rows = await connection.run(
-      `select current_setting('server_version_num')::int as "version", pg_is_in_recovery()::int as "isReplica",
-        current_setting('transaction_read_only') as "readOnly"`,
+      `select current_setting('server_version_num')::int as "version"`,
       [],
     );
-    const { version, isReplica, readOnly } = rows[0] as unknown as Reported;
-    const major = Math.floor(version / 10_000);
+    const major = Math.floor(Number(rows[0]!.version) / 10_000);
     if (major < oldestVersion) {
       throw this.unfit(`is PostgreSQL ${major}; ${oldestVersion} or newer is needed`);
     }
-    if (isReplica === 1) {
-      throw this.takesNoWrites('is a replica, which takes no writes; name the primary server');
-    }
-    if (readOnly === 'on') {
-      throw this.takesNoWrites(readOnlyText);
-    }
   }
 
-  async requireWritable(connection: ServerConnection): Promise<void> {
-    if (await this.#isReadOnly(connection)) {
-      throw this.takesNoWrites(readOnlyText);
+  async readReadOnlyCause(connection: ServerConnection): Promise<ReadOnlyCause | undefined> {
+    const role = await this.#readRole(connection);
+    if (role.isReplica !== 0) {
+      return {
+        text: 'is a replica, which takes no writes; name the primary server',
+        isReplica: true,
+      };
     }
+    if (role.isReadOnly !== 0) {
+      return { text: 'is read-only (default_transaction_read_only is on)', isReplica: false };
+    }
+    return undefined;
   }
 
-  async #isReadOnly(connection: ServerConnection): Promise<boolean> {
+  async #readRole(connection: ServerConnection): Promise<ReportedRole> {
     const ask = async (condition: string) => {
-      const [row] = await connection.run(`select ${condition}::int as "isReadOnly"`, []);
-      return row!.isReadOnly === 1;
+      const rows = await connection.run(
+        `select pg_is_in_recovery()::int as "isReplica", ${condition}::int as "isReadOnly"`,
+        [],
+      );
+      return rows[0] as unknown as ReportedRole;
     };
 
     if (this.#mayReadRoles) {

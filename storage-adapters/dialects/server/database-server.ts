@@ -197,6 +197,14 @@ export interface ServerSettings {
   readonly weak: readonly string[];
 }
 
+/** The reason for which a server is no primary. */
+export interface ReadOnlyCause {
+  /** The words that follow the server's location in a message: `is read-only (read_only is on)`. */
+  readonly text: string;
+  /** Whether the server is known to be a replica. Otherwise it may be one, or a paused primary. */
+  readonly isReplica: boolean;
+}
+
 /** The sizes that a server reports. */
 export interface StoreSize {
   /** The size of the database. */
@@ -300,16 +308,25 @@ export abstract class DatabaseServer {
    * clients. The session's lock would then not keep other nodes out.
    */
   requireOwnSession?(connection: ServerConnection): Promise<void>;
+  /** Rejects with a StorageError if the server is too old or cannot store the largest row. */
+  abstract requireSupported(connection: ServerConnection): Promise<void>;
   /**
-   * Rejects with a StorageError if the server is too old or cannot store the largest row, and with
-   * a `lost` ServerError if it may be a replica. Call it before `takeLock`.
+   * Reads why the server is no primary. Undefined for a primary: a server that is no replica and has
+   * no read-only setting, not even one that the session's user could override.
    */
-  abstract requirePrimary(connection: ServerConnection): Promise<void>;
+  abstract readReadOnlyCause(connection: ServerConnection): Promise<ReadOnlyCause | undefined>;
+
   /**
-   * Rejects with a `lost` ServerError if the server is read-only, as during a switch-over. That
-   * includes settings that the session's user could override.
+   * Rejects with a `lost` ServerError unless the server is a primary. Any other server may lack the
+   * newest writes, so it must serve no read and prove no loss.
    */
-  abstract requireWritable(connection: ServerConnection): Promise<void>;
+  async requirePrimary(connection: ServerConnection): Promise<void> {
+    const cause = await this.readReadOnlyCause(connection);
+    if (cause !== undefined) {
+      throw new ServerError('lost', `${this.location} ${cause.text}`);
+    }
+  }
+
   abstract readDurability(connection: ServerConnection): Promise<ServerSettings>;
   /** Reads the names of the database's tables. */
   abstract readTables(connection: ServerConnection): Promise<string[]>;
@@ -359,10 +376,6 @@ export abstract class DatabaseServer {
         `A database cannot be called ${JSON.stringify(database)}: choose a name of at most ${nameBytesMax} bytes, without control characters.`,
       );
     }
-  }
-
-  protected takesNoWrites(why: string): ServerError {
-    return new ServerError('lost', `${this.location} ${why}`);
   }
 
   protected unfit(why: string): StorageError {

@@ -374,7 +374,7 @@ export class ServerDialect implements Dialect {
     const check = async (connection: ServerConnection) => {
       const [rows] = await Promise.all([
         connection.run(sql.readLoss().sql, []),
-        this.#server.requireWritable(connection),
+        this.#server.requirePrimary(connection),
         this.#checkDurability(connection),
       ]);
       // A reader may have found a loss on a server that the writer does not use yet.
@@ -462,16 +462,16 @@ export class ServerDialect implements Dialect {
 
   #connectReader(): Promise<ServerConnection> {
     return this.#server.connect(async (connection) => {
-      // A replica may lack the newest writes.
       await this.#server.requirePrimary(connection);
+      await this.#server.requireSupported(connection);
       await this.#requireOwnStore(connection);
     });
   }
 
   /**
    * Rejects with `LostWrites` if the database lacks writes that it had confirmed, and with
-   * `unavailable` if another node has taken it over. The connection must be new, so that its reads
-   * are current.
+   * `unavailable` if another node has taken it over. The connection must be new and lead to a
+   * primary, so that its reads are current.
    */
   async #requireOwnStore(connection: ServerConnection): Promise<void> {
     const server = this.#server;
@@ -503,6 +503,7 @@ export class ServerDialect implements Dialect {
 
     const record = async () => {
       const connection = await server.connect(async (opened) => {
+        await server.requirePrimary(opened);
         await addLossTables(server, opened);
         await runTransaction(opened, server.beginWrite, recordLoss(loss));
       });
@@ -514,14 +515,15 @@ export class ServerDialect implements Dialect {
   }
 
   /**
-   * Rejects if writes on this database connection would be unsafe: a shared session, a read-only
-   * server, or weak durability settings.
+   * Rejects if writes on this database connection would be unsafe: a shared session, a server
+   * that is no primary, or weak durability settings.
    */
   async #checkSettings(connection: ServerConnection): Promise<void> {
     await this.#server.requireOwnSession?.(connection);
+    // The other settings of a replica say nothing about the primary, so they must not end the node.
+    await this.#server.requirePrimary(connection);
     await Promise.all([
-      this.#server.requirePrimary(connection),
-      this.#options.readOnly ? undefined : this.#server.requireWritable(connection),
+      this.#server.requireSupported(connection),
       this.#checkDurability(connection),
     ]);
   }

@@ -88,7 +88,7 @@ export class ServerLock {
     const leftUntil = performance.now() + leftToHolderMs;
     for (;;) {
       // A read-only server is an outage too: the holder drops its session then.
-      await this.#server.requireWritable(connection);
+      await this.#server.requirePrimary(connection);
       const holder = await this.#server.readLockHolder(connection);
       if (holder !== undefined) {
         onWaiting(`${location} is in use by another node`);

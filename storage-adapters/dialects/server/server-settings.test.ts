@@ -13,8 +13,6 @@ const postgres = {
   server: new PostgresServer(address),
   sound: {
     version: 140_000,
-    isReplica: 0,
-    readOnly: 'off',
     fsync: 'on',
     full_page_writes: 'on',
     synchronous_commit: 'on',
@@ -24,7 +22,6 @@ const mysql = {
   server: new MysqlServer(address),
   sound: {
     version: '10.11.0-MariaDB',
-    readOnly: 0,
     packetBytes: 67_108_864,
     logBin: 1,
     sync_binlog: 1,
@@ -34,8 +31,8 @@ const mysql = {
 };
 
 /**
- * The weak settings or the refusal for a fake server. Real replicas and servers of every version
- * are not available.
+ * The weak settings or the refusal for a fake server. Real servers of every version are not
+ * available.
  */
 async function judge(
   { server, sound }: { server: DatabaseServer; sound: SqlRow },
@@ -43,22 +40,18 @@ async function judge(
 ): Promise<string> {
   const responding = (row: SqlRow) => ({ run: async () => [row] }) as unknown as ServerConnection;
   const reported = { ...sound, ...differs };
-  const { version, isReplica, readOnly, ...durability } = reported;
+  const { version, ...durability } = reported;
   const settings = server
-    .requirePrimary(responding(reported))
+    .requireSupported(responding(reported))
     .then(() => server.readDurability(responding(durability)));
   return settings.then(({ weak }) => weak.join(', '), String);
 }
 
-test('a server that is too old, or a replica, is refused with what is needed', async () => {
+test('a server that is too old is refused with what is needed', async () => {
   assert.is(await judge(postgres, {}), '');
   assert.match(
     await judge(postgres, { version: 130_014 }),
     'is PostgreSQL 13; 14 or newer is needed',
-  );
-  assert.match(
-    await judge(postgres, { isReplica: 1 }),
-    'is a replica, which takes no writes; name the primary server',
   );
   assert.is(await judge(mysql, {}), '');
   assert.is(await judge(mysql, { version: '8.0.11' }), '');
@@ -66,11 +59,26 @@ test('a server that is too old, or a replica, is refused with what is needed', a
   for (const version of ['5.7.44-log', '10.6.18-MariaDB-log']) {
     assert.match(await judge(mysql, { version }), `is version ${version}; ${needed}`);
   }
-  const aReplica = 'is read-only, as replicas are; name the primary server';
-  for (const readOnly of [1, 'ON', 'NO_LOCK', 'NO_LOCK_NO_ADMIN']) {
-    assert.match(await judge(mysql, { readOnly }), aReplica, `${readOnly}`);
+  assert.is(await judge(mysql, { version: '12.0.2-MariaDB', logBin: 'ON' }), '');
+});
+
+/** A connection to a fake MySQL server with these global variables. */
+function withVariables(variables: Record<string, string>): ServerConnection {
+  const rows = Object.entries(variables).map(([name, Value]) => ({ Variable_name: name, Value }));
+  return { run: async () => rows } as unknown as ServerConnection;
+}
+
+test('MySQL is a primary only if every read-only variable is off', async () => {
+  const primary = { innodb_read_only: 'OFF', read_only: 'OFF', transaction_read_only: 'OFF' };
+  const refusalFor = (differs: Record<string, string>) =>
+    mysql.server.requirePrimary(withVariables({ ...primary, ...differs })).catch(String);
+
+  assert.is(await refusalFor({}), undefined);
+  for (const name of [...Object.keys(primary), 'tx_read_only']) {
+    for (const value of ['ON', 'NO_LOCK', 'NO_LOCK_NO_ADMIN']) {
+      assert.match((await refusalFor({ [name]: value }))!, `is read-only (${name} is on)`);
+    }
   }
-  assert.is(await judge(mysql, { version: '12.0.2-MariaDB', readOnly: 'OFF', logBin: 'ON' }), '');
 });
 
 test('each setting that may lose a commit is named with the value that it needs', async () => {
@@ -100,11 +108,8 @@ test('only the known good values of innodb_doublewrite pass as durable', async (
 });
 
 test('the notice of a binary log says how long the server keeps it', async () => {
-  const noticeFor = (variables: Record<string, string>) => {
-    const rows = Object.entries(variables).map(([name, Value]) => ({ Variable_name: name, Value }));
-    const connection = { run: async () => rows } as unknown as ServerConnection;
-    return mysql.server.describeBinaryLog(connection);
-  };
+  const noticeFor = (variables: Record<string, string>) =>
+    mysql.server.describeBinaryLog(withVariables(variables));
   const usual = { log_bin: 'ON', binlog_expire_logs_seconds: '2592000' };
   const withoutSeconds = { ...usual, binlog_expire_logs_seconds: '0' };
 

@@ -1,3 +1,4 @@
+import type { WrittenBackup } from '../../../broker/admin/back-up-store.ts';
 import { bytesText } from '../../text/number-text.ts';
 import { defineCommand } from '../command.ts';
 import { one } from '../option.ts';
@@ -8,11 +9,7 @@ import { withStartErrors } from '../serve/run-node.ts';
 import { withoutPassword } from './redact-password.ts';
 import { backupFile } from './resolve-backup-path.ts';
 
-interface BackedUp {
-  readonly store: string;
-  readonly file: string;
-  readonly bytes: number;
-}
+type BackedUp = WrittenBackup & { readonly store: string; readonly file: string };
 
 export const backup = defineCommand({
   name: 'storage backup',
@@ -30,11 +27,7 @@ export const backup = defineCommand({
     'chasqui storage backup --data /var/lib/chasqui today.db',
   ],
   client: false,
-  view: () =>
-    text(
-      ({ store, file, bytes }: BackedUp) =>
-        `${file} has everything that ${store} had confirmed when the backup started, ${bytesText(bytes)}.`,
-    ),
+  view: () => text(backedUpText),
   async run({ args, options, context }): Promise<BackedUp> {
     const { data, store } = await locateStore(options, context.shell.env);
     const { refuseOutdatedStore } = await import('../../../broker/admin/open-stopped-store.ts');
@@ -43,9 +36,21 @@ export const backup = defineCommand({
     const { backUpStore } = await import('../../../broker/admin/back-up-store.ts');
     using progress = new ProgressLine(context);
     const onProgress = (done: number, of: number) => progress.show(done, of, file);
-    const bytes = await withStartErrors(
+    const written = await withStartErrors(
       backUpStore(store, file, { signal: context.signal, onProgress }, new Date()),
     );
-    return { store: withoutPassword(store), file, bytes };
+    if (written.warning !== undefined) {
+      progress.clear();
+      context.note(written.warning);
+    }
+    return { store: withoutPassword(store), file, ...written };
   },
 });
+
+function backedUpText({ store, file, bytes, warning }: BackedUp): string {
+  const contents =
+    warning === undefined
+      ? `everything that ${store} had confirmed`
+      : `the contents that the read-only server ${store} had`;
+  return `${file} has ${contents} when the backup started, ${bytesText(bytes)}.`;
+}

@@ -86,6 +86,26 @@ testEach('a backup writes nothing, and a refused restore changes nothing', async
   assert.is(refused.exitCode, 6);
 });
 
+testEach('a backup of a read-only server succeeds, with a warning', async (backedUp) => {
+  const { server, store, directory, storeArgs } = backedUp;
+  const file = join(directory, 'read-only.db');
+  assert.is((await storage('backup', join(directory, 'usual.db'), ...storeArgs)).err, '');
+
+  await server.setReadOnly(true);
+  if (store.startsWith('mysql')) {
+    await server.ask('mysql', '/*!80000 set global super_read_only = 1 */');
+  }
+  const { exitCode, err, rows } = await storage('backup', file, ...storeArgs).finally(() =>
+    server.setReadOnly(false),
+  );
+  assert.is(exitCode, 0, err);
+  assert.match(err, /is read-only\. If it is a replica .* may lack confirmed messages/);
+  assert.match(err, rows[0].warning);
+
+  await succeed('restore', file, ...storeArgs);
+  assert.ok(await hasLaterQueue(store));
+});
+
 testEach(
   'a restore saves damaged rows, and the rest of a store that lacks tables',
   async (backedUp) => {

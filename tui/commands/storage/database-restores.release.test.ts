@@ -145,12 +145,11 @@ test('PostgreSQL: a view of a table stops a restore before it changes anything',
     await assertRefused(backedUp, backedUp.store, 'other objects depend on it. Remove that cause');
   }));
 
-test('MySQL: read-only transactions stop a restore, but no backup and no verification', async () =>
+test('MySQL: read-only transactions stop a restore, but no backup', async () =>
   withBackup(await servers.MySQL.get(), async ({ server, directory, file, storeArgs }) => {
     await server.ask('mysql', 'set global transaction_read_only = 1');
     try {
       await succeed('backup', join(directory, 'read-only.db'), ...storeArgs);
-      await succeed('verify', ...storeArgs);
 
       const { err } = await storage('restore', file, ...storeArgs);
       assert.match(err, 'is read-only (transaction_read_only is on)');

@@ -31,6 +31,8 @@ export class FaultProxy {
   readonly #clients = new Set<Socket>();
   /** The server that new connections go to. */
   target: URL;
+  /** The servers that the next connections go to instead, one each. */
+  nextTargets: URL[] = [];
   readonly #server = createServer({ noDelay: true }, (client) => this.#relay(client));
 
   constructor(target: string) {
@@ -109,11 +111,8 @@ export class FaultProxy {
       client.destroy();
       return;
     }
-    const upstream = connect({
-      host: this.target.hostname,
-      port: Number(this.target.port),
-      noDelay: true,
-    });
+    const { hostname, port } = this.nextTargets.shift() ?? this.target;
+    const upstream = connect({ host: hostname, port: Number(port), noDelay: true });
     for (const socket of [client, upstream]) {
       this.#open.add(socket);
       socket.on('error', () => {}); // Only the close event matters.

@@ -23,6 +23,7 @@ import {
 import { withPostgres } from '../../../../broker/test/rig/databases/with-postgres.ts';
 import { withTemporaryDirectory } from '../../../../broker/test/rig/temporary-directory.ts';
 import { missingPackage, testUnless } from '../../../../broker/test/rig/test-unless.ts';
+import { limits } from '../../../../proto/limits.ts';
 import { openStorage } from '../../../../storage-adapters/open-storage.ts';
 import { runCommandLine } from '../../test/with-commands.ts';
 
@@ -46,7 +47,16 @@ export function serversOfFile() {
 export const open = (store: string) => openStorage(store, { acceptWeakDurability: true });
 
 /** Everything that a client can see in the store. */
-const contentsOf = (store: string) => withRuntime(contents, { storage: open(store), maintenance });
+function contentsOf(store: string) {
+  return withRuntime(
+    (rig) => {
+      // A backup of a running node looks like a crash.
+      rig.clock.tick(limits.leaseGraceMs);
+      return contents(rig);
+    },
+    { storage: open(store), maintenance },
+  );
+}
 
 /**
  * Runs a `storage` command, and checks that its output lacks the password of the test's servers.

@@ -1,6 +1,7 @@
 // Jobs and rules that were stored at an old feature level keep the behaviour of that level.
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { limits } from '../../../proto/limits.ts';
 import { sqsIdOf } from '../../../proto/log/message-uuid.ts';
 import { TestClock, withRuntime } from '../../runtime/test/with-runtime.ts';
 import { waitUntil } from '../rig/wait-until.ts';
@@ -15,6 +16,7 @@ test('an upgrade between the copy and the deletion of a dead letter makes no dup
   node.clock.tick(1_000);
 
   await withRuntime(async ({ router, clock }) => {
+    clock.tick(limits.leaseGraceMs);
     const ana = { user: 'ana', admin: false };
     const request = { max: 1, waitMs: 0, leaseMs: undefined, consumer: '' };
     const [job] = await router.queues.receive(ana, 'q', request, new AbortController().signal);

@@ -182,7 +182,7 @@ async function openMysql(): Promise<Database> {
   });
 
   return {
-    // With IN, the server may scan the table, and then waits for each insert that is not committed.
+    // An IN list may make the server scan the table, and then wait for each uncommitted insert.
     deleteRows: `DELETE outbox FROM JSON_TABLE(?, '$[*]' COLUMNS (sent bigint PATH '$')) AS list
       STRAIGHT_JOIN outbox FORCE INDEX (PRIMARY) ON position = sent`,
     async run(sql, values) {

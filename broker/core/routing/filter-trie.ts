@@ -126,7 +126,7 @@ export class FilterTrie<Value> {
   readonly #unsorted: Set<TrieNode<Value>> | undefined;
   size = 0;
 
-  /** With `order`, the values of one filter match in that order, whenever they were added. */
+  /** The values of one filter match in the given `order`, whenever they were added. */
   constructor(order?: Order<Value>) {
     this.#order = order;
     this.#unsorted = order && new Set();

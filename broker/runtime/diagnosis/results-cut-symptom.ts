@@ -24,9 +24,10 @@ export function resultsCutSymptom(
   }
 
   const { keepAckedIds, keepResultsMs = Number.POSITIVE_INFINITY } = queue.definition;
-  const [latest, ...earlier] = [...queue.resultCuts, ...historyCutOf(queue)]
+  const recentCuts = [...queue.resultCuts, ...historyCutOf(queue)]
     .filter(({ at, keptMs }) => now - at < reportedMs && keptMs < keepResultsMs)
     .sort((a, b) => b.at - a.at);
+  const [latest, ...earlier] = recentCuts;
   if (latest === undefined) {
     return undefined;
   }

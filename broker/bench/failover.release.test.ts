@@ -6,7 +6,7 @@ import type { Scale } from './harness/benchmark.ts';
 
 const test = testUnless(missingPackage(...zookeeperPackages));
 
-test('the benchmark failover reports times and restarted jobs for the failures that are asked for', async () => {
+test('the benchmark failover reports the failures that are asked for, and none restarts a job', async () => {
   const scale: Partial<Scale> = { peerRounds: 1, only: /seven|frozen$|single/, logProgress() {} };
   const { table } = await failover.run(scale as Scale);
 
@@ -23,7 +23,7 @@ test('the benchmark failover reports times and restarted jobs for the failures t
     ],
   );
   for (const [title, _goal, ...cells] of lines) {
-    assert.match(cells.join(' '), /^(?:(?:[\d.]+ s ){2}|\d+ \d+ \d+ of 20) (?:met|missed)/, title);
+    assert.match(cells.join(' '), /^(?:(?:[\d.]+ s ){2} (?:met|missed)|0 0 0 of 20 met)/, title);
   }
 });
 

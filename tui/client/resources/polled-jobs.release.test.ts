@@ -47,11 +47,13 @@ test('a page that polls a job sees its end, although other traffic has pushed th
     assert.is(await statusOf(id), 'acked');
     assert.is((await jobs.find('import-7'))?.result, 42);
 
-    await waitUntil('the end has left the history too', async () => {
+    const afterEnd = await makeNoise(1);
+    await waitUntil('the history has moved past the end too', async () => {
       await makeNoise(20_000);
-      return (await statusOf(id)) === 'message_gone';
+      return (await statusOf(afterEnd)) === 'message_gone';
     });
-    assert.is(await jobs.find('import-7'), undefined);
+    assert.is(await statusOf(id), 'acked');
+    assert.is((await jobs.find('import-7'))?.result, 42);
   }));
 
 test.run();

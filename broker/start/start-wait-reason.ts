@@ -35,7 +35,7 @@ export function startWaitReason({ cluster, store }: StartSettings, runtime: Node
     return catalogWaitReason(runtime);
   }
   const { size } = membership.nodes;
-  // With enough nodes the cluster exists already, and this node has not read it yet.
+  // The cluster exists already if enough nodes run, but this node has not read it yet.
   if (size === 0 || size >= cluster.expectNodes) {
     return `waiting for ${cluster.coordinator}`;
   }

@@ -8,8 +8,8 @@ export class PartitionHandover {
   /** Whether the current leader has logged all its leases, and grants no more. */
   isComplete = false;
   /**
-   * Whether the previous leader had done so. Only the leader that has just applied its first entry
-   * reads this, so no checkpoint stores it.
+   * Whether the previous leader's hand-over was complete. Only a leader that has just applied its
+   * first entry reads this, so no checkpoint stores it.
    */
   wasComplete = false;
   readonly #dirty: Set<number>;

@@ -21,8 +21,8 @@ const withdrawalRetryMs = 1_000;
  * that it had left.
  *
  * If all leases are in the log, a last entry calls the hand-over complete. The next leader then
- * needs no grace period. Deliveries are not logged, so that entry must be withdrawn before any
- * further one: by the next leader's first entry, or by a commit after a cancelled hand-over.
+ * needs no grace period. Deliveries are not logged, so the log must void that entry before the next
+ * delivery. The next leader's first entry does so. A cancelled hand-over commits a withdrawal.
  *
  * The controller, an operator and a stop may ask for a hand-over at the same time. So deliveries
  * continue only when all of them have given up. A stop never does.

@@ -78,7 +78,7 @@ function awaitedMembers(name: string, partition: Partition, { nodes }: ClusterHe
   return partition.inSync.filter((member) => !nodes.some((one) => one.name === member && one.live));
 }
 
-/** The steps after a recovery without the `others`. It may refuse their stores from then on. */
+/** The steps for the nodes that a recovery has left out. The cluster may refuse their stores. */
 const rejoinWords = (others: string): string =>
   `Then start ${others}. If a node says that the cluster went on without its store, stop it, run chasqui storage set-aside on it, and start it again.`;
 

@@ -6,6 +6,7 @@ import { parseArgs } from 'node:util';
 import { forward, outages, partitions } from './cluster.bench.ts';
 import { cure } from './cure.bench.ts';
 import { distance, stores } from './distance.bench.ts';
+import { everyday } from './everyday.bench.ts';
 import { failover } from './failover.bench.ts';
 import { failures } from './failures.bench.ts';
 import { features } from './features.bench.ts';
@@ -38,6 +39,7 @@ const longBenchmarks: readonly Benchmark[] = [
   screen,
   mqtt,
   fleet,
+  everyday,
   peers,
   steady,
   topics,
@@ -73,9 +75,9 @@ const usage = [
   'With --cluster, which needs ZooKeeper and Java from Debian:',
   ...clusterBenchmarks.map(lineOf),
   '  --seconds N       duration of each measurement (default 4)',
-  '  --rounds N        rounds of peers, steady, stores, distance and failover (default 5)',
-  '  --only PATTERN    the rows of peers, steady, stores, distance, topics, failover, outages, limits or features whose title matches, such as "one send, (Chasqui|Redis)"',
-  '  --against DIR     a built checkout of another commit, as one more side of peers, steady, distance and topics',
+  '  --rounds N        rounds of everyday, peers, steady, stores, distance and failover (default 5)',
+  '  --only PATTERN    the rows of everyday, peers, steady, stores, distance, topics, failover, outages, limits or features whose title matches, such as "one send, (Chasqui|Redis)"',
+  '  --against DIR     a built checkout of another commit, as one more side of everyday, peers, steady, distance and topics',
   '  --profile DIR     CPU profiles of nodes and client',
   '  --megabytes N     the backlog of growth (default 1000)',
   '  --rate N          the sends per second of growth (default 100)',

@@ -11,6 +11,11 @@ export const program = join(
   'tui',
   `main${extname(import.meta.filename)}`,
 );
+
+/** The program `chasqui` of another built checkout, or of this one. */
+export const programOf = (checkout: string | undefined): string =>
+  checkout === undefined ? program : join(checkout, 'dist/tui/main.js');
+
 export const escapeKey = '\x1b';
 
 // biome-ignore lint/suspicious/noControlCharactersInRegex: escape sequences begin with one
@@ -59,6 +64,7 @@ class ShownText {
 export async function openScreen(
   { token, url, folder }: Pick<BenchBroker, 'token' | 'url' | 'folder'>,
   view: string,
+  main = program,
 ) {
   const connection = {
     CHASQUI_URL: url,
@@ -70,7 +76,7 @@ export async function openScreen(
     PATH: process.env.PATH,
     TERM: 'xterm-256color',
     NODE: process.execPath,
-    MAIN: program,
+    MAIN: main,
   };
   const command = `stty cols 120 rows 40; echo "pid $$"; exec "$NODE" "$MAIN" ui --view ${view}`;
   const child = spawn('script', ['-qfc', command, '/dev/null'], { env });
@@ -97,6 +103,8 @@ export async function openScreen(
   await press('', /pid \d+/);
   return {
     pid: Number(/pid (\d+)/.exec(shown())![1]),
+    /** The variables with which a command reaches the same broker. */
+    environment: connection,
     press,
     shown,
     [Symbol.dispose]: () => void child.kill(),

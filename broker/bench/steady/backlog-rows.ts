@@ -1,28 +1,25 @@
 // The rows of `steady` with a backlog. A neighbour sends to another queue meanwhile, and its
 // latency is measured.
 import { execFile } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdtempDisposableSync, readdirSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { extname, join } from 'node:path';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { Worker } from 'node:worker_threads';
 import { sumOf } from '../../../proto/shared/sum.ts';
-import { queue } from '../bench-broker.ts';
 import type { Scale } from '../harness/benchmark.ts';
-import { Latency, measure } from '../harness/measure.ts';
 import { short, whole } from '../harness/report.ts';
-import { homeText, openScreen, program } from '../open-screen.ts';
+import { homeText, openScreen, programOf } from '../open-screen.ts';
+import {
+  type BacklogWork,
+  backlogQueue,
+  measureNeighbour,
+  neighbourPerSecond,
+  prepareBacklogWork,
+} from './beside-backlog.ts';
 import { type Contender, connectTo } from './contenders.ts';
-import { sendAtRate, withWorker } from './load.ts';
-import type { OtherWork } from './other-program.ts';
 import { megabytesOf } from './rate-rows.ts';
 import { fallsBehind, latencyText, type ResultTable } from './result-table.ts';
-
-const neighbourPerSecond = 500;
-const backlogQueue = 'backlog';
-const otherProgram = new URL(`./other-program${extname(import.meta.filename)}`, import.meta.url);
 
 const secondsSince = (since: number) => (performance.now() - since) / 1_000;
 
@@ -72,40 +69,21 @@ export class BacklogRows {
   /** Measures the neighbour's sends during `work`. */
   async #beside(when: string, work: () => Promise<unknown>): Promise<void> {
     const title = `${neighbourPerSecond}/s ${when}: p50 / p99 ms`;
-    await using calls = await connectTo(this.#broker.address, queue);
-    await withWorker(calls, async (send) => {
-      // Warms the client up.
-      await sendAtRate(send, neighbourPerSecond, sleep(250 * this.#scale.seconds), new Latency());
-      await measure(this.#broker, title, async () => {
-        const latency = new Latency();
-        const hasKeptUp = await sendAtRate(send, neighbourPerSecond, work(), latency);
-        this.#set(title, hasKeptUp ? latencyText(latency) : fallsBehind);
-        return { messages: 1 };
-      });
-    });
+    const plan = { title, seconds: this.#scale.seconds };
+    const { latency, hasKeptUp } = await measureNeighbour(this.#broker, plan, work);
+    this.#set(title, hasKeptUp ? latencyText(latency) : fallsBehind);
   }
 
-  /**
-   * Connects the other program. The result starts its work, and returns the number of messages that
-   * it has done.
-   */
-  async #prepareOther(work: Omit<OtherWork, 'address' | 'queue'>): Promise<() => Promise<number>> {
-    const workerData: OtherWork = { ...work, address: this.#broker.address, queue: backlogQueue };
-    const thread = new Worker(otherProgram, { workerData });
-    await once(thread, 'message');
+  async #prepareOther(work: BacklogWork): Promise<() => Promise<number>> {
+    const runOther = await prepareBacklogWork(this.#broker, work);
     return async () => {
-      thread.postMessage('start');
-      const [[messages]] = await Promise.all([once(thread, 'message'), once(thread, 'exit')]);
+      const messages = await runOther();
       this.#waiting += work.kind === 'fill' ? messages : -messages;
       return messages;
     };
   }
 
-  async #besideOther(
-    when: string,
-    doing: string,
-    work: Omit<OtherWork, 'address' | 'queue'>,
-  ): Promise<void> {
+  async #besideOther(when: string, doing: string, work: BacklogWork): Promise<void> {
     const runOther = await this.#prepareOther(work);
     await this.#beside(when, async () => {
       const since = performance.now();
@@ -126,7 +104,7 @@ export class BacklogRows {
   async #besideBackup(): Promise<void> {
     using target = mkdtempDisposableSync(join(tmpdir(), 'chasqui-backup-'));
     const { address, directory } = this.#broker;
-    const main = 'checkout' in address ? join(address.checkout!, 'dist/tui/main.js') : program;
+    const main = programOf('checkout' in address ? address.checkout : undefined);
     await this.#beside('during a backup', async () => {
       const since = performance.now();
       await promisify(execFile)(process.execPath, [

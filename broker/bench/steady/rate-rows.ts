@@ -11,8 +11,8 @@ import { type Contender, connectTo } from './contenders.ts';
 import { payload, payloadOf, sendAtRate, withWorker } from './load.ts';
 import { fallsBehind, latencyText, type ResultTable } from './result-table.ts';
 
-/** Messages a second. */
-const usualRate = 2_000;
+/** Messages per second. */
+export const usualRate = 2_000;
 
 /** A broker with a connected client. */
 interface Side extends Contender {
@@ -187,15 +187,18 @@ function measureSingleJobs(run: Run): Promise<void> {
   });
 }
 
-/** Measures jobs from their send to their ack, with 20 sends in flight. */
+/** Runs jobs from their send to their ack, with 20 sends in flight. */
+export function runLargeJobs(calls: Calls, large: string, seconds: number): Promise<WorkResult> {
+  const plan = { inFlight: 20, seconds };
+  const worker = { concurrency: plan.inFlight, prefetch: 0 };
+  return withWorker(calls, (send) => keepSending(() => send(large), plan), worker);
+}
+
 function measureLargeJobs(run: Run, kibibytes: number): Promise<void> {
   const title = `messages of ${whole(kibibytes)} KiB: jobs/s`;
   const large = payloadOf(kibibytes);
-  const plan = { inFlight: 20, seconds: run.scale.seconds };
-  const worker = { concurrency: plan.inFlight, prefetch: 0 };
   return runAlternately(run, title, 1, async (side) => {
-    const sendAndWork = () =>
-      withWorker(side.calls, (send) => keepSending(() => send(large), plan), worker);
+    const sendAndWork = () => runLargeJobs(side.calls, large, run.scale.seconds);
     run.results.set(title, side, whole((await measure(side, title, sendAndWork)).perSecond));
   });
 }

@@ -94,6 +94,11 @@ export class ControllerDriver {
     this.#cluster = options.cluster;
   }
 
+  /** Whether the cluster has not changed lately, and no node has reported trouble. */
+  get isCalm(): boolean {
+    return this.#now - this.#changedAt > busyMs;
+  }
+
   get hasSeat(): boolean {
     return this.#seat !== undefined;
   }
@@ -185,7 +190,7 @@ export class ControllerDriver {
     if (!seat?.isReady) {
       return;
     }
-    if (now - this.#changedAt > busyMs && now - this.#decidedAt < calmMs) {
+    if (this.isCalm && now - this.#decidedAt < calmMs) {
       return;
     }
     this.#decidedAt = now;

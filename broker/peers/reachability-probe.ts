@@ -31,7 +31,7 @@ export class ReachabilityProbe {
     this.#calls = calls;
     this.#pings = new OutgoingCalls(target, tools, () => {});
     this.#settings = tools.settings;
-    this.#stopTimer = tools.clock.every(tools.settings.probeMs, () => this.#tick());
+    this.#stopTimer = tools.clock.everyShared(tools.settings.probeMs, () => this.#tick());
   }
 
   close(): void {

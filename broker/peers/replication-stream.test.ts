@@ -73,7 +73,7 @@ function side(changes: Partial<typeof settings> = {}): Side {
       clock: {
         now: () => 0,
         steady: () => 0,
-        every: (_intervalMs, callback) => {
+        everyShared: (_intervalMs, callback) => {
           beat = callback;
           return () => {
             beat = () => {};

@@ -54,7 +54,7 @@ export type BeginStream = (owner: StreamOwner) => ReplicationStream;
 
 export interface StreamDependencies {
   readonly settings: PeerSettings;
-  readonly clock: Pick<Clock, 'now' | 'steady' | 'every'>;
+  readonly clock: Pick<Clock, 'now' | 'steady' | 'everyShared'>;
   readonly frames: FrameCache;
   /** Returns the content of this node's next heartbeat. */
   readonly vitals: () => Vitals;
@@ -97,7 +97,7 @@ export class ReplicationStream {
     this.#owner = owner;
     this.#tools = tools;
     this.#joiner = new PartJoiner(settings.messageBytesMax);
-    this.#stopHeartbeats = clock.every(settings.heartbeatMs, () => this.#beat());
+    this.#stopHeartbeats = clock.everyShared(settings.heartbeatMs, () => this.#beat());
     this.#sayAlive();
   }
 

@@ -56,7 +56,8 @@ import { Maintenance, type MaintenanceSettings } from './store/maintenance.ts';
 import type { SnapshotChunk } from './store/snapshot.ts';
 import { SyncLatencyMeter } from './store/sync-latency-meter.ts';
 import { type After, afterOn } from './time/clock.ts';
-import { restMs, Ticker } from './time/ticker.ts';
+import { TickPlanner } from './time/tick-planner.ts';
+import { calmMs, restMs, Ticker } from './time/ticker.ts';
 import { BacklogNotifier } from './waiting/backlog-notifier.ts';
 import { BacklogWatch } from './waiting/backlog-watch.ts';
 
@@ -121,6 +122,7 @@ export class NodeRuntime {
   readonly #scheduler: Scheduler = new Scheduler(this);
   readonly #watchers = new ChangeWatchers();
   readonly #ticker: Ticker;
+  readonly #tickPlanner: TickPlanner;
   readonly #startup: Startup;
   #cluster: ClusterIdentity | undefined;
   #fullPeers = 0;
@@ -134,7 +136,10 @@ export class NodeRuntime {
     this.#options = options;
     const { storage, clock, name, cluster } = options;
     this.after = afterOn(clock);
-    this.#ticker = new Ticker(clock, this.#tick.bind(this), this.#mayRest.bind(this));
+    this.#ticker = new Ticker(clock, cluster === undefined ? restMs : calmMs, (lateMs) => {
+      this.#tick(lateMs);
+      this.#tickPlanner.afterTick();
+    });
     this.featureLevel = new FeatureLevel(this, options.maxFeatureLevel);
     this.events = options.events ?? new EventLog(name, clock);
     this.#eventDetector = new EventDetector(name, this.events);
@@ -158,7 +163,11 @@ export class NodeRuntime {
     });
     const onFailure = (error: Error) => this.#fail(error);
     const syncs = new SyncLatencyMeter(clock, options.busyMs);
-    this.#journal = new Journal(storage, onFailure, options.onJournalWritten, syncs);
+    const onWritten = (seconds: number, bytes: number) => {
+      options.onJournalWritten?.(seconds, bytes);
+      this.#tickPlanner.afterWrite(bytes);
+    };
+    this.#journal = new Journal(storage, onFailure, onWritten, syncs);
     this.#diskSpaceMonitor = new DiskSpaceMonitor(storage, this.#journal);
     this.#hosted = new HostedPartitions({
       storage,
@@ -175,13 +184,14 @@ export class NodeRuntime {
       outage: () => this.outage,
       onChange: (partition) => this.#changed(partition),
       // The free space is reported every second, also to idle partitions.
-      onInput: (type) => type === 'room' || this.#ticker.wake(),
+      onInput: (partition, type) => type === 'room' || this.#tickPlanner.afterInput(partition),
       onLoaded: (partition) => this.hooks.partitionLoaded?.(partition),
       onDiverged: (partition, { leader, from, entries }) =>
         this.events.record('replica_diverged', { partition, leader, entries, offset: from }),
       onFull: () => this.#startup.diskIsFull(),
       onFailure,
     });
+    this.#tickPlanner = new TickPlanner(this, this.#hosted, this.#ticker);
     this.definitions = new DefinitionCopier(this.#hosted, () => this.cluster.partitions, clock);
     this.#sealedQueueReopener = new SealedQueueReopener(this.#hosted, (entry) =>
       this.catalogClient.append(entry),
@@ -194,6 +204,7 @@ export class NodeRuntime {
       events: this.events,
       handleCall: (call, signal) => handlePeerCall(this, name, call, signal),
       partitions: () => this.cluster.partitions,
+      onNews: () => this.#ticker.wake(),
       onFailure,
     });
     this.health = new NodeHealth(this, {
@@ -533,16 +544,18 @@ export class NodeRuntime {
     this.#reportFreeSpace();
     this.#startup.mustBeStarting();
     this.#state = 'serving';
+    this.#ticker.wake();
     this.#changed();
   }
 
-  #tick(): void {
+  #tick(lateMs: number): void {
     const { steadyNow } = this;
     this.connectivity.check();
     this.membership.clocks.check();
     for (const runner of this.#hosted.all) {
       runner.tick(steadyNow);
     }
+    this.membership.speed.checkCpu(steadyNow, lateMs);
     this.membership.tick(steadyNow, this.#diskSpaceMonitor);
     this.notices.tick(steadyNow);
     this.backlogs.tick(steadyNow);
@@ -588,20 +601,6 @@ export class NodeRuntime {
     }
   }
 
-  /**
-   * Whether nothing is due before the next tick of a resting node. A cluster node never rests: it
-   * sends heartbeats.
-   */
-  #mayRest(): boolean {
-    if (!this.membership.isAlone || this.#state !== 'serving' || this.inFlightBytes > 0) {
-      return false;
-    }
-    const until = this.now + restMs;
-    const isIdle = ({ machine, log }: QueueRunner) =>
-      Math.min(machine?.nextDeadline ?? 0, log.state.schedules.earliest) > until;
-    return this.#hosted.data.every(isIdle);
-  }
-
   async #checkDiskSpace(): Promise<void> {
     const measured = await this.#diskSpaceMonitor.measure(this.steadyNow);
 
@@ -631,6 +630,7 @@ export class NodeRuntime {
 
   #changed(changedPartition?: number): void {
     this.version += 1;
+    this.#tickPlanner.afterChange(changedPartition);
     this.definitions.catalogMoved();
     this.membership.leaders.stirred(
       (partition) => this.#hosted.runnerOf(partition)?.isServing === true,

@@ -1,4 +1,5 @@
 import type { Logger } from 'pino';
+import { catalogPartition } from '../../proto/log/partition-hash.ts';
 import type { GroupRecord } from '../core/catalog/catalog-record.ts';
 import { type PartitionPort, PartitionPorts } from '../router/partition-ports.ts';
 import type { Router } from '../router/router-interface.ts';
@@ -107,12 +108,9 @@ export class PusherSupervisor {
   #tick(): void {
     this.#readCatalog();
     if (this.#records.size + this.#pushers.size === 0) {
-      if (!this.#node.runtime.membership.isAlone) {
-        return;
-      }
-      // Without webhooks, a standalone node needs no timer until something changes.
+      // Without webhooks, a node needs no timer until the catalog changes.
       this.#stopTicking();
-      this.#stopTicking = this.#node.runtime.onChange(() => this.#startTicking());
+      this.#stopTicking = this.#node.runtime.onChange(() => this.#startTicking(), catalogPartition);
       return;
     }
     this.#pool.tick();

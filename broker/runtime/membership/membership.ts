@@ -70,14 +70,17 @@ export interface MembershipOptions extends BaseNodeOptions {
   readonly events: EventLog;
   /** Number of data partitions. Available once the catalog has been read. */
   readonly partitions: () => number;
+  /** Called when the cluster or a link has changed, or a node has reported trouble. */
+  readonly onNews: () => void;
   readonly onFailure: (error: Error) => void;
 }
 
 type OwnSpace = Pick<DiskSpaceMonitor, 'isFull' | 'freeBytes'>;
 
-const reportMs = 300;
+/** The shortest interval between two reports. Each slow tick may send one. */
+const reportMs = 250;
 /** The interval between reports without news. The controller forgets a report after 2 s. */
-const calmReportMs = 900;
+const calmReportMs = 800;
 /** For this long after trouble or a change in the cluster, every report counts as news. */
 const newsMs = 3_000;
 /** A lost peer is reported to the controller after this time. */
@@ -254,6 +257,14 @@ export class Membership {
     return this.#options.cluster === undefined;
   }
 
+  /** Whether no election and no failure detection needs fast ticks. */
+  get isCalm(): boolean {
+    const { clock } = this.#options;
+    const hasNews = clock.steady() - this.#newsAt <= newsMs || !this.#controller?.isCalm;
+    const hasTrouble = !this.isReachable || this.speed.cpu.isSuspected || clock.doubtMs > 0;
+    return this.isAlone || (!hasNews && !hasTrouble);
+  }
+
   /**
    * Registers this node with the coordinator. A cluster node then waits until the cluster has
    * formed.
@@ -369,6 +380,7 @@ export class Membership {
   }
 
   connected(node: string): void {
+    this.#options.onNews();
     this.#connected.add(node);
     this.#wereConnected.add(node);
     this.peerInfo.connected(node);
@@ -377,6 +389,7 @@ export class Membership {
   }
 
   disconnected(node: string): void {
+    this.#options.onNews();
     this.#connected.delete(node);
     this.peerInfo.disconnected(node);
     const now = this.#options.clock.steady();
@@ -499,6 +512,9 @@ export class Membership {
     } else {
       this.#controller?.reported(node, { ...report, at: clock.steady() });
     }
+    if (reportsTrouble(report)) {
+      this.#options.onNews();
+    }
   }
 
   /**
@@ -535,7 +551,6 @@ export class Membership {
 
   /** Runs the cluster controller's timers, and sends it this node's health report when due. */
   tick(now: number, space: OwnSpace): void {
-    this.speed.checkCpu(now);
     this.admission?.tick(now);
     this.peerInfo.tick(now);
     if (now - this.#decidedAt >= decideMs * this.speed.cpu.timerFactor) {
@@ -658,6 +673,7 @@ export class Membership {
     const { hosted, onFailure } = this.#options;
     const now = this.#options.clock.steady();
     this.#newsAt = now;
+    this.#options.onNews();
     this.#controller?.handleEvent(event, now);
     this.admission?.handleEvent(event);
     switch (event.type) {

@@ -9,7 +9,6 @@ import {
 } from '../../core/cluster/replica/slow-store-detector.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 import type { SyncLatencyMeter } from '../store/sync-latency-meter.ts';
-import { tickMs } from '../time/ticker.ts';
 import type { BaseNodeOptions } from './join-cluster.ts';
 
 /** The interval between the test writes to an idle store. */
@@ -44,7 +43,7 @@ export class SlowNodeMonitor {
    * link changes nothing.
    */
   slowNodes: ReadonlySet<string> = new Set();
-  readonly cpu = new CpuStarvationDetector(tickMs);
+  readonly cpu = new CpuStarvationDetector();
   #slowest: ReadonlySet<string> = new Set();
   readonly #tools: SlowNodeMonitorDependencies;
   readonly #watch = new SlowStoreDetector();
@@ -83,14 +82,14 @@ export class SlowNodeMonitor {
   }
 
   /** Judges this node's CPU anew, and adapts the failure timers. Call it at each tick. */
-  checkCpu(now: number): void {
+  checkCpu(now: number, lateMs: number): void {
     const { cluster, hosted, cpuMs } = this.#tools;
     if (cluster === undefined || cpuMs === undefined) {
       return;
     }
 
     const before = this.cpu.timerFactor;
-    this.cpu.tick(cpuMs(), now);
+    this.cpu.tick(cpuMs(), now, lateMs);
 
     const { timerFactor } = this.cpu;
     if (timerFactor !== before) {

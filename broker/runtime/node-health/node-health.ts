@@ -14,14 +14,8 @@ import type { BaseNodeOptions } from '../membership/join-cluster.ts';
 import type { Membership } from '../membership/membership.ts';
 import type { DiskSpaceMonitor } from '../store/disk-space-monitor.ts';
 import type { SyncLatencyMeter } from '../store/sync-latency-meter.ts';
-import { restMs } from '../time/ticker.ts';
+import { calmMs, restMs } from '../time/ticker.ts';
 import { runnableMs } from './thread-runnable-time.ts';
-
-/**
- * The interval between the checks of a cluster node. A single node checks less often, so that it
- * can rest.
- */
-const checkIntervalMs = 100;
 
 interface HealthDependencies extends Pick<BaseNodeOptions, 'name' | 'clock' | 'cluster'> {
   readonly syncs: Pick<SyncLatencyMeter, 'typical' | 'restedMs' | 'lastStall'>;
@@ -55,7 +49,7 @@ export class NodeHealth {
   constructor(node: WatchedNode, tools: HealthDependencies) {
     this.#node = node;
     this.#tools = tools;
-    this.#checkIntervalMs = tools.cluster === undefined ? restMs : checkIntervalMs;
+    this.#checkIntervalMs = tools.cluster === undefined ? restMs : calmMs;
     this.#outages = new StallAndFlapDetector(
       tools.name,
       this.#checkIntervalMs,
@@ -64,11 +58,11 @@ export class NodeHealth {
   }
 
   /**
-   * Starts the checks. They have their own timer, whose lateness shows a pause. Returns a function
-   * that stops them.
+   * Starts the checks. They run on the node's slow timer, whose lateness shows a pause. Returns a
+   * function that stops them.
    */
   watch(): () => void {
-    return this.#tools.clock.every(this.#checkIntervalMs, () => this.#check());
+    return this.#tools.clock.everyShared(this.#checkIntervalMs, () => this.#check());
   }
 
   /** The facts for this node's next heartbeat. */

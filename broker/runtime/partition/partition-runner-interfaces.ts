@@ -81,10 +81,8 @@ export interface RunnerDependencies extends LogStoreDependencies, ReadDependenci
   onLoaded(partition: number, checkpointOffset: number): void;
   /** Called when the state of a partition has changed. */
   onChange(partition: number): void;
-  /**
-   * Called for each input of the leader's state machine, because any of them may set a deadline.
-   */
-  onInput?(type: string): void;
+  /** Called after each input of the leader's state machine. */
+  onInput?(partition: number, type: string): void;
   /** Called when a replica finds that it has committed entries which its leader lacks. */
   onDiverged(partition: number, divergence: EffectOf<'diverged'>): void;
   /** Called when a write has failed because the disk is full. */

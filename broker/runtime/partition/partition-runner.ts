@@ -444,8 +444,8 @@ export class PartitionRunner<I, F extends StateMachine, M extends LeaderMachine<
     this.#clockDoubtMs = clock.doubtMs;
 
     const { type } = input as CommonInput;
-    this.#tools.onInput?.(type);
     const effects = machine.step(input, clock.now(), clock.doubtMs);
+    this.#tools.onInput?.(this.partition, type);
     // A commit that responds to no request, such as that of an expiry, is a change too.
     if (effects.length === 0 && type === 'committed') {
       this.#tools.onChange(this.partition);

@@ -171,6 +171,7 @@ test('two pauses and a maintenance round run one after the other', async () => {
       steady: () => 0,
       setBy: 0,
       every: () => () => {},
+      everyShared: () => () => {},
     },
     { checkpointEntries: 1, checkpointMs: 0, history: { bytes: 1, ms: 1 }, sweepOffsets: 1 },
     {

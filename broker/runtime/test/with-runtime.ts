@@ -36,11 +36,15 @@ export class TestClock implements Clock {
     return () => this.#timers.delete(timer);
   }
 
+  everyShared(intervalMs: number, callback: () => void): () => void {
+    return this.every(intervalMs, callback);
+  }
+
   /** Moves time and calls every timer that is due, once. */
   tick(ms: number): void {
     this.#steadyNow += ms;
     for (const timer of [...this.#timers]) {
-      if (timer.dueAt > this.#steadyNow) {
+      if (timer.dueAt > this.#steadyNow || !this.#timers.has(timer)) {
         continue;
       }
       timer.dueAt = this.#steadyNow + timer.intervalMs;

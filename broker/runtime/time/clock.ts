@@ -21,6 +21,11 @@ export interface Clock {
   readonly setBy: number;
   /** Calls back every `intervalMs` until the returned function is called. */
   every(intervalMs: number, callback: () => void): () => void;
+  /**
+   * Like `every`, but callbacks with the same interval share one timer. So the first call may come
+   * early.
+   */
+  everyShared(intervalMs: number, callback: () => void): () => void;
 }
 
 /** The operating system's clocks, uncorrected. */

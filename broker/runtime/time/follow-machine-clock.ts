@@ -9,7 +9,7 @@ const checkIntervalMs = 1_000;
  * that stops it.
  */
 export function followMachineClock(clock: NodeClock, events: Pick<EventLog, 'record'>): () => void {
-  return clock.every(checkIntervalMs, () => {
+  return clock.everyShared(checkIntervalMs, () => {
     const news = clock.follow();
     if (news?.type === 'jumped') {
       events.record('clock_set', { change: changeOf(news.byMs) });

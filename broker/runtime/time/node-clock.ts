@@ -12,6 +12,7 @@ import {
   peerOfMajority,
   type ReportedClocks,
 } from './compare-clocks.ts';
+import { SharedTimers } from './shared-timers.ts';
 
 /** The node ignores a difference up to this between its own time and the system clock. */
 const jitterMs = 100;
@@ -84,6 +85,7 @@ export interface ClockContext {
  */
 export class NodeClock implements Clock {
   readonly #machine: MachineClock;
+  readonly #sharedTimers: SharedTimers;
   /** The node's own time minus monotonic time. */
   #own: number;
   #isConfirmed: boolean;
@@ -116,6 +118,7 @@ export class NodeClock implements Clock {
   /** A single node trusts its machine's clock at the start. A member of a cluster does not. */
   constructor(machine = machineClock, isMember = false) {
     this.#machine = machine;
+    this.#sharedTimers = new SharedTimers(machine);
     this.#own = this.#machineOffset;
     this.#isConfirmed = !isMember;
     this.#decidesAlone = !isMember;
@@ -165,6 +168,10 @@ export class NodeClock implements Clock {
 
   every(intervalMs: number, callback: () => void): () => void {
     return this.#machine.every(intervalMs, callback);
+  }
+
+  everyShared(intervalMs: number, callback: () => void): () => void {
+    return this.#sharedTimers.every(intervalMs, callback);
   }
 
   /** Judges the node's time by the clocks of its cluster. A member calls it at each tick. */

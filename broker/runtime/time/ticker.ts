@@ -1,65 +1,97 @@
-import type { Clock } from './clock.ts';
+import { afterOn, type Clock } from './clock.ts';
 
+/** The shortest interval between two ticks. */
 export const tickMs = 50;
 /**
- * The interval between the ticks of a resting node. No periodic check that goes on at rest needs a
- * shorter one.
+ * The interval between the ticks of a calm node that has traffic or peers. It is also that of the
+ * heartbeats, which then share its timer.
  */
+export const calmMs = 300;
+/** The interval between the ticks of a single node without traffic. */
 export const restMs = 1_000;
-/**
- * The number of ticks after the last activity before the rest begins. Work in several steps ends
- * meanwhile.
- */
-const quietTicks = 20;
+/** The number of fast ticks after a `wake`. Work in several steps ends meanwhile. */
+const wakeTicks = 20;
+
+type TickerClock = Pick<Clock, 'steady' | 'every' | 'everyShared'>;
 
 /**
- * The timer behind all periodic work of a node. It slows down while nothing happens, because each
- * tick costs CPU.
+ * The timers behind all periodic work of a node: a slow one that always runs, and a one-shot timer
+ * for a tick that is needed earlier. Each tick cancels the one-shot timer, so its owner must request
+ * the next tick anew.
  */
 export class Ticker {
-  readonly #clock: Pick<Clock, 'every'>;
-  readonly #tick: () => void;
-  readonly #mayRest: () => boolean;
-  /** The interval of the running timer, or 0 if none runs. */
-  #intervalMs = 0;
-  #ticksLeft = quietTicks;
-  #stopTimer = () => {};
+  readonly #clock: TickerClock;
+  readonly #slowMs: number;
+  readonly #tick: (lateMs: number) => void;
+  #stopSlowTimer: (() => void) | undefined;
+  #cancelOneShot = () => {};
+  /** When the one-shot timer is due, in monotonic time. */
+  #dueAt = Number.POSITIVE_INFINITY;
+  #tickedAt = Number.NEGATIVE_INFINITY;
+  #fastTicksLeft = 0;
 
-  /** `mayRest` tells whether the next tick can wait for `restMs`. */
-  constructor(clock: Pick<Clock, 'every'>, tick: () => void, mayRest: () => boolean) {
+  /** `tick` gets the time by which its timer was late. */
+  constructor(clock: TickerClock, slowMs: number, tick: (lateMs: number) => void) {
     this.#clock = clock;
+    this.#slowMs = slowMs;
     this.#tick = tick;
-    this.#mayRest = mayRest;
+  }
+
+  /** Whether the next tick comes as soon as it can. */
+  get isFast(): boolean {
+    return this.#dueAt <= this.#tickedAt + tickMs;
   }
 
   start(): void {
-    this.#setInterval(tickMs);
+    this.#tickedAt = this.#clock.steady();
+    let firedAt = this.#tickedAt;
+    this.#stopSlowTimer = this.#clock.everyShared(this.#slowMs, () => {
+      const dueAt = firedAt + this.#slowMs;
+      firedAt = this.#clock.steady();
+      // A tick now would delay a requested one that is about to come.
+      if (this.#dueAt > firedAt + tickMs) {
+        this.#run(dueAt);
+      }
+    });
+    this.wake();
   }
 
-  /** Reports activity, which ends a rest. */
+  /** Makes the ticks fast for a second. */
   wake(): void {
-    this.#ticksLeft = quietTicks;
-    if (this.#intervalMs === restMs) {
-      this.#setInterval(tickMs);
+    this.#fastTicksLeft = wakeTicks;
+    this.tickWithin(0);
+  }
+
+  /** Requests a tick after at most `delayMs`, but no earlier than `tickMs` after the last one. */
+  tickWithin(delayMs: number): void {
+    if (this.#stopSlowTimer === undefined || delayMs >= this.#slowMs) {
+      return;
+    }
+
+    const now = this.#clock.steady();
+    const dueAt = Math.max(now + Math.max(delayMs, 0), this.#tickedAt + tickMs);
+    if (dueAt < this.#dueAt) {
+      this.#dueAt = dueAt;
+      this.#cancelOneShot();
+      this.#cancelOneShot = afterOn(this.#clock)(Math.max(Math.ceil(dueAt - now), 1), () =>
+        this.#run(dueAt),
+      );
     }
   }
 
   stop(): void {
-    this.#stopTimer();
-    this.#intervalMs = 0;
+    this.#stopSlowTimer?.();
+    this.#stopSlowTimer = undefined;
+    this.#cancelOneShot();
   }
 
-  #setInterval(intervalMs: number): void {
-    if (intervalMs === this.#intervalMs) {
-      return;
+  #run(dueAt: number): void {
+    this.#cancelOneShot();
+    this.#dueAt = Number.POSITIVE_INFINITY;
+    this.#tickedAt = this.#clock.steady();
+    if (--this.#fastTicksLeft > 0) {
+      this.tickWithin(0);
     }
-    this.#stopTimer();
-    this.#intervalMs = intervalMs;
-    this.#stopTimer = this.#clock.every(intervalMs, () => {
-      this.#tick();
-      if (this.#intervalMs > 0) {
-        this.#setInterval(--this.#ticksLeft <= 0 && this.#mayRest() ? restMs : tickMs);
-      }
-    });
+    this.#tick(this.#tickedAt - dueAt);
   }
 }

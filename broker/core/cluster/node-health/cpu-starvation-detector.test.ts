@@ -4,16 +4,16 @@ import { CpuStarvationDetector } from './cpu-starvation-detector.ts';
 
 /** Returns a function that lets equal ticks pass, and returns the timer factor after them. */
 function startWatch() {
-  const watch = new CpuStarvationDetector(50);
+  const watch = new CpuStarvationDetector();
   let now = 0;
   let totalCpuMs = 0;
-  watch.tick(totalCpuMs, now);
+  watch.tick(totalCpuMs, now, 0);
 
   return (count: number, { ms, cpuMs }: { ms: number; cpuMs: number }): number => {
     for (let tick = 0; tick < count; tick++) {
       now += ms;
       totalCpuMs += cpuMs;
-      watch.tick(totalCpuMs, now);
+      watch.tick(totalCpuMs, now, ms - 50);
     }
     return watch.timerFactor;
   };

@@ -1,7 +1,7 @@
 /** A starved node waits this many times as long before it gives up on a peer. */
 const starvedTimerFactor = 5;
-/** A tick is late if it takes this many times its interval. */
-const lateFactor = 1.5;
+/** A tick counts as late from this delay on. */
+const lateMsMin = 25;
 /** A late tick counts as starved if the process got less than this share of a core meanwhile. */
 const cpuShareMin = 1 / 3;
 /** Each starved tick adds `perTick` to the score, and each other tick takes 1 off. */
@@ -19,12 +19,12 @@ const scores = { perTick: 10, starved: 200, max: 600 };
  */
 export class CpuStarvationDetector {
   isStarved = false;
-  readonly #tickMs: number;
   #last: { readonly at: number; readonly cpuMs: number } | undefined;
   #score = 0;
 
-  constructor(tickMs: number) {
-    this.#tickMs = tickMs;
+  /** Whether a recent tick was starved. The verdict needs many ticks, so they must be fast. */
+  get isSuspected(): boolean {
+    return this.#score > 0;
   }
 
   /** The factor for the timers by which this node decides that a peer has failed. */
@@ -33,13 +33,12 @@ export class CpuStarvationDetector {
   }
 
   /** Judges the time since the last tick. `cpuMs` is the total CPU time of the process. */
-  tick(cpuMs: number, now: number): void {
+  tick(cpuMs: number, now: number, lateMs: number): void {
     const passedMs = now - (this.#last?.at ?? now);
     const usedMs = cpuMs - (this.#last?.cpuMs ?? cpuMs);
     this.#last = { at: now, cpuMs };
 
-    const isLate = passedMs >= lateFactor * this.#tickMs;
-    if (isLate && usedMs < cpuShareMin * passedMs) {
+    if (lateMs >= lateMsMin && usedMs < cpuShareMin * passedMs) {
       this.#score = Math.min(this.#score + scores.perTick, scores.max);
     } else {
       this.#score = Math.max(this.#score - 1, 0);

@@ -33,7 +33,7 @@ class SmallCluster {
     await simulation.wait('the queue', created);
 
     for (const name of throttled) {
-      void cluster.#throttle(name);
+      void cluster.throttle(name);
     }
     await cluster.pass(4);
     return cluster;
@@ -85,7 +85,7 @@ class SmallCluster {
     }
   }
 
-  async #throttle(name: string): Promise<void> {
+  async throttle(name: string): Promise<void> {
     const { time } = this.simulation;
     for (;;) {
       const ms = this.#stallMs.get(name) ?? 90;
@@ -145,6 +145,32 @@ test('a node at rest sends the controller about one report per second', async ()
 
   await cluster.pass(10);
   assert.ok(reports >= 3 * 8 && reports <= 3 * 12, `${reports} reports`);
+});
+
+/** Counts the ticks of a node in the next seconds. */
+async function ticksOf(cluster: SmallCluster, name: string, seconds: number): Promise<number> {
+  let ticks = 0;
+  cluster.node(name).runtime!.addHooks({ tickQuotas: () => void ticks++ });
+  await cluster.pass(seconds);
+  return ticks;
+}
+
+test('a calm node ticks with its heartbeats, and fast once it has lost a peer', async () => {
+  const cluster = await SmallCluster.start();
+  await cluster.pass(12);
+  assert.ok((await ticksOf(cluster, 'n1', 9)) <= 31);
+
+  cluster.node('n2').crash();
+  assert.ok((await ticksOf(cluster, 'n1', 5)) >= 98);
+});
+
+test('a calm node notices within 3 s that it has become starved', async () => {
+  const cluster = await SmallCluster.start();
+  await cluster.pass(12);
+
+  void cluster.throttle('n2');
+  const { cpu } = cluster.node('n2').runtime!.membership.speed;
+  await cluster.within(3, 'the node is starved', () => cpu.isStarved);
 });
 
 test.run();

@@ -336,8 +336,8 @@ export const limits = {
    */
   connectedInboxMessagesMax: 250_000,
   inboxBytesMax: 256 * 1024 * 1024,
-  /** The longest time that an MQTT subscriber's PUBACK waits to share a commit. */
-  pubackWaitMs: 25,
+  /** The longest time that a worker's ack or an MQTT PUBACK waits to share a commit. */
+  ackWaitMs: 25,
   /**
    * Messages that wait for all MQTT sessions of a partition. Beyond this, no session grows past an
    * equal share.

@@ -68,6 +68,8 @@ export interface FrameHead {
   readonly subscription?: string | undefined;
   /** REST's `X-Request-Id`. A response has it with status 207. A refusal has it in its body. */
   readonly requestId?: string | undefined;
+  /** `true` on a settle with only acks that nothing waits for. They may share the next commit. */
+  readonly mayWait?: string | undefined;
   /** REST's `Idempotency-Key` of a send. */
   readonly idempotencyKey?: string | undefined;
   /** REST's trace headers of a send. */

@@ -211,7 +211,7 @@ interface Requests {
     items: readonly SettleItem[];
     by: string;
     late?: boolean;
-    /** The items are PUBACKs, which may wait to share a commit. */
+    /** The items are acks that the client does not wait for. They may share a commit. */
     mayWait?: boolean;
     /** Set by the leader's own node while nothing can be committed. */
     isStoreAway?: boolean;

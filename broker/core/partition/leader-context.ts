@@ -434,9 +434,9 @@ export class LeaderContext implements DispatchContext {
   }
 
   /** Lets the entry at `offset` wait to share a commit, if this step appends no other. */
-  allowWait(offset: number, waitMs: number = limits.pubackWaitMs): void {
+  allowWait(offset: number, waitMs: number = limits.ackWaitMs): void {
     if (waitMs > 0 && !this.locks.isHandingOver) {
-      this.#mayWait = { offset, waitMs: Math.min(waitMs, limits.pubackWaitMs) };
+      this.#mayWait = { offset, waitMs: Math.min(waitMs, limits.ackWaitMs) };
     }
   }
 

@@ -47,6 +47,11 @@ export interface GroupCall<Body> extends CallWithBody<Body> {
   readonly name: string;
 }
 
+export interface SettleCall extends GroupCall<schemas.SettleRequest> {
+  /** Whether the call has only acks whose response nothing waits for. */
+  readonly mayWait?: boolean;
+}
+
 export interface ReceiveCall extends GroupCall<schemas.ReceiveRequest> {
   /** The id by which `DELETE /v1/polls/{id}` ends the wait. */
   readonly pollId?: string | undefined;
@@ -175,11 +180,8 @@ function releaser(
   };
 }
 
-export async function settle(
-  edge: RouteContext,
-  call: GroupCall<schemas.SettleRequest>,
-): Promise<CallResult> {
-  const request = checkSettle(call.body);
+export async function settle(edge: RouteContext, call: SettleCall): Promise<CallResult> {
+  const request = { ...checkSettle(call.body), mayWait: call.mayWait === true };
   const { uncounted } = call.identity;
   if (uncounted) {
     countUnlessHeartbeat(uncounted, request);

@@ -177,7 +177,7 @@ export interface SettleRequest {
   readonly late?: boolean;
   /** As in the receive. A leader needs it for the leases of a predecessor that has crashed. */
   readonly ignoresMaxAttempts?: boolean | undefined;
-  /** The acks are PUBACKs of an MQTT client, which may wait to share a commit. */
+  /** The request has only acks that the client does not wait for. They may share a commit. */
   readonly mayWait?: boolean;
   readonly ack: readonly string[];
   readonly nack: readonly {

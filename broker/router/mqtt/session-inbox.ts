@@ -63,7 +63,7 @@ export class SessionInbox {
 
   /** Stores acks that may wait to share a commit. A later `record` stores them at once. */
   ackSoon(acked: number[]): Promise<unknown> {
-    const until = this.#connection.clock.steadyNow + limits.pubackWaitMs;
+    const until = this.#connection.clock.steadyNow + limits.ackWaitMs;
     return this.#steps.add({ acked, until });
   }
 

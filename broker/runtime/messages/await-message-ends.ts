@@ -68,6 +68,7 @@ export async function awaitMessageEnds(
   const isWaiting = (one: Asked): one is AwaitedMessage =>
     one.origin !== undefined && isLive(source.log, one);
   if (query.waitMs > 0 && source.leader === leader && asked.every(isWaiting)) {
+    using _atOnce = source.commitAcksAtOnce();
     await memory.waits.wait(source, asked, query.waitMs, query.waiter);
   }
   if (source.leader !== leader) {

@@ -35,7 +35,7 @@ import type {
 import type { PartitionLeader } from '../../core/partition/partition-leader.ts';
 import { ReplicaTrouble } from '../store/classify-store-errors.ts';
 import { outageText } from '../store/disk-space-monitor.ts';
-import { DeferredPubacks } from './deferred-pubacks.ts';
+import { DeferredAcks } from './deferred-acks.ts';
 import { type ReadEffect, readCached, readStored } from './leader-log-reads.ts';
 import { LogStore } from './log-store.ts';
 import type {
@@ -75,10 +75,10 @@ export class PartitionRunner<I, F extends StateMachine, M extends LeaderMachine<
   /** The number of deliveries, redeliveries included. */
   delivered = 0;
   readonly redelivered = new RateMeter();
+  readonly deferredAcks: DeferredAcks;
   readonly #factory: PartitionFactory<F, I, M>;
   readonly #tools: RunnerDependencies;
   readonly #store: LogStore;
-  readonly #deferredPubacks: DeferredPubacks;
   readonly #requests = new PendingRequests();
   readonly #gathered = new SmallPublishBatcher((input) => this.notify(input as I));
   readonly #confirms = new HighChurnMap<number, (isLeader: boolean) => void>();
@@ -108,7 +108,7 @@ export class PartitionRunner<I, F extends StateMachine, M extends LeaderMachine<
     this.#factory = factory;
     this.#tools = tools;
     this.#store = new LogStore(this, tools);
-    this.#deferredPubacks = new DeferredPubacks(tools, (batch) => this.#append(batch));
+    this.deferredAcks = new DeferredAcks(tools, (batch) => this.#append(batch));
   }
 
   get isClosed(): boolean {
@@ -214,7 +214,6 @@ export class PartitionRunner<I, F extends StateMachine, M extends LeaderMachine<
 
       this.#gathered.passOn();
       this.notify({ ...input, id } as I);
-      this.#deferredPubacks.releaseFor(input);
     });
   }
 
@@ -386,7 +385,7 @@ export class PartitionRunner<I, F extends StateMachine, M extends LeaderMachine<
     this.#refusal = laterCode;
     this.#isClosed = true;
     this.#gathered.forget();
-    this.#deferredPubacks.forget();
+    this.deferredAcks.forget();
     this.#requests.refuseAll(code);
     this.#refuseConfirms();
   }
@@ -451,6 +450,7 @@ export class PartitionRunner<I, F extends StateMachine, M extends LeaderMachine<
       this.#tools.onChange(this.partition);
     }
     this.#perform(effects);
+    this.deferredAcks.releaseFor(input as CommonInput);
   }
 
   #perform(effects: readonly PartitionEffect[]): void {
@@ -462,7 +462,7 @@ export class PartitionRunner<I, F extends StateMachine, M extends LeaderMachine<
     for (const effect of effects) {
       switch (effect.type) {
         case 'append':
-          this.#deferredPubacks.append(effect.batch, effect.waitMs);
+          this.deferredAcks.append(effect.batch, effect.waitMs);
           break;
         case 'reply':
           this.#reply(effect.id, effect.value);
@@ -695,7 +695,7 @@ export class PartitionRunner<I, F extends StateMachine, M extends LeaderMachine<
     if (machine !== undefined) {
       this.machine = undefined;
       this.#gathered.forget();
-      this.#deferredPubacks.forget();
+      this.deferredAcks.forget();
       const effects = machine.stepDown();
       this.#perform(effects);
 
@@ -717,7 +717,7 @@ export class PartitionRunner<I, F extends StateMachine, M extends LeaderMachine<
    */
   #drop(from: number): void {
     if (this.isServing) {
-      this.#deferredPubacks.forget();
+      this.deferredAcks.forget();
       this.#store.evictFrom(from);
       this.notify({ type: 'notStored', from, code: 'storage_full' });
       return;

@@ -86,6 +86,8 @@ export interface QuerySource {
    * `why` can say that.
    */
   unlessStoreHangs<T>(read: () => Promise<T>): Promise<T | undefined>;
+  /** Makes the partition commit each ack at once, until the result is disposed of. */
+  commitAcksAtOnce(): Disposable;
   /** Asks the other replicas whether this node still leads the partition. */
   isStillLeader(): Promise<boolean>;
 }
@@ -165,6 +167,7 @@ export function querySourceOf(
     onChange: (callback) => runtime.onChange(callback, runner.partition),
     unlessStoreHangs: async (read) =>
       runtime.outage === undefined ? runtime.health.unlessStoreHangs(read) : undefined,
+    commitAcksAtOnce: () => runner.deferredAcks.suspend(),
     isStillLeader: () => new Promise((resolve) => runner.confirm(resolve)),
   };
 }

@@ -12,7 +12,7 @@ const onOneNode = testsOnOneNode({}, storage);
 
 /** Defines a test in which PUBACKs may wait for an hour, so that all work behind one would hang. */
 const scenario = (title: string, body: (node: MqttNode) => Promise<void>) =>
-  onOneNode(title, (node) => withLimits({ pubackWaitMs: 3_600_000 }, () => body(node)));
+  onOneNode(title, (node) => withLimits({ ackWaitMs: 3_600_000 }, () => body(node)));
 
 const connect = (node: MqttNode, clientId: string, receiveMaximum = 20) =>
   node.connect({

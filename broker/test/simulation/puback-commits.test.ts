@@ -128,7 +128,7 @@ for (const role of ['leader', 'follower'] as const) {
 
 test('a PUBACK that finds no other commit gets its own after its wait', () =>
   withSubscriberOn('leader', async (cluster) => {
-    await cluster.publish(limits.pubackWaitMs);
+    await cluster.publish(limits.ackWaitMs);
     assert.is(cluster.acked, 0);
     await cluster.wait('the commit', cluster.time.wait(20));
     assert.is(cluster.acked, 1);
@@ -136,7 +136,7 @@ test('a PUBACK that finds no other commit gets its own after its wait', () =>
 
 /** Runs `body` while a PUBACK from another node waits at the leader, with no end in sight. */
 const withWaitingAck = (body: (cluster: Cluster) => Promise<void>) =>
-  withLimits({ pubackWaitMs: 600_000 }, () =>
+  withLimits({ ackWaitMs: 600_000 }, () =>
     withSubscriberOn('follower', async (cluster) => {
       await cluster.publish(100);
       assert.is(cluster.acked, 0);
@@ -154,7 +154,7 @@ test('a leader that hands over commits the waiting PUBACKs first', () =>
 test('a PUBACK that waits at a leader which dies reaches the next leader', () =>
   withWaitingAck(async (cluster) => {
     cluster.node('leader').crash(true);
-    await withLimits({ pubackWaitMs: 25 }, () =>
+    await withLimits({ ackWaitMs: 25 }, () =>
       cluster.pass('the ack is committed', () => cluster.acked === 1),
     );
   }));

@@ -454,8 +454,8 @@ function parseResult({ kind }: MessageCall, response: SocketResponseReader): unk
   return result;
 }
 
-function headOf({ group, requestId, idempotencyKey }: MessageCall): string {
-  if (requestId === undefined && idempotencyKey === undefined) {
+function headOf({ group, requestId, idempotencyKey, mayWait }: MessageCall): string {
+  if (requestId === undefined && idempotencyKey === undefined && !mayWait) {
     return group === undefined ? '' : JSON.stringify(group);
   }
   // The node closes a socket for a value that is no text.
@@ -463,5 +463,6 @@ function headOf({ group, requestId, idempotencyKey }: MessageCall): string {
     ...group,
     requestId: requestId?.toString(),
     idempotencyKey: idempotencyKey?.toString(),
+    mayWait: mayWait ? 'true' : undefined,
   });
 }

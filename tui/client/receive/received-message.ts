@@ -95,8 +95,12 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
    * Acks a message for a worker. `onSent` is called when the ack leaves this process, before the
    * node has stored it.
    */
-  static ackForWorker(message: ReceivedMessage, onSent: () => void): Promise<unknown> {
-    return message.#end({ kind: 'ack', lease: message.lease, message, onSent });
+  static ackForWorker(
+    message: ReceivedMessage,
+    onSent: () => void,
+    mayWait: boolean,
+  ): Promise<unknown> {
+    return message.#end({ kind: 'ack', lease: message.lease, message, onSent, mayWait });
   }
 
   /** Whether the node confirms the settlement that has begun with this outcome. Never rejects. */

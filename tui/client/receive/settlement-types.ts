@@ -17,6 +17,8 @@ export type Settlement = { readonly late?: true } & (
        * earlier ones.
        */
       readonly onSent?: () => void;
+      /** Whether nothing waits for the response, so that the ack may share a later commit. */
+      readonly mayWait?: boolean;
     }
   | ({
       readonly kind: 'ackWithResult';

@@ -59,6 +59,11 @@ const refusalsOfOne = [
 
 /** The most requests in flight. */
 const openMax = 16;
+/**
+ * A request that brings the open ones to a multiple of this number makes the node commit them all.
+ * So a worker never reaches `openMax` while the node defers its acks.
+ */
+const requestsPerCommit = openMax / 2;
 
 /** A batch is full once its results are this long in base64. */
 const resultsLengthMax = 1024 * 1024;
@@ -80,6 +85,8 @@ export class Settler {
   readonly #pausing = new Set<Promise<void>>();
   /** A worker's acks that have no outcome yet, by the id of their message. */
   readonly #acks = new HighChurnMap<string, Pending>();
+  /** The number of open requests that the node may defer until its next commit. */
+  #deferrable = 0;
   /** Ends the open requests and retry delays. */
   #aborter = new AbortController();
   #hurry: { readonly since: number; readonly ms: number; readonly cancel: () => void } | undefined;
@@ -89,7 +96,10 @@ export class Settler {
     this.#messages = messages;
     this.#options = options;
     this.heartbeat = new LeaseHeartbeat(group, messages);
-    this.#batcher = new Batcher(batchSize, (batch) => this.#deliver(batch));
+    this.#batcher = new Batcher(
+      (waiting, open) => batchSize(waiting, open, this.#deferrable),
+      (batch, open) => this.#send(batch, open),
+    );
   }
 
   /**
@@ -171,7 +181,18 @@ export class Settler {
     };
   }
 
-  async #deliver(batch: readonly Pending[]): Promise<void> {
+  async #send(batch: readonly Pending[], open: number): Promise<void> {
+    const isUrgent = open % requestsPerCommit === 0 || this.#hurry !== undefined;
+    if (isUrgent || !batch.every(isDeferrable)) {
+      return this.#deliver(batch);
+    }
+
+    this.#deferrable += 1;
+    await this.#deliver(batch, { mayWait: true });
+    this.#deferrable -= 1;
+  }
+
+  async #deliver(batch: readonly Pending[], { mayWait } = { mayWait: false }): Promise<void> {
     const sorted = batch.toSorted(
       (a, b) => kinds.indexOf(a.settlement.kind) - kinds.indexOf(b.settlement.kind),
     );
@@ -183,7 +204,9 @@ export class Settler {
           onSentOf(pending)?.();
         }
       };
-      const options = onlyReleases ? { timeoutMs: releaseTimeoutMs } : { ...this.#call, onSent };
+      const options = onlyReleases
+        ? { timeoutMs: releaseTimeoutMs }
+        : { ...this.#call, onSent, mayWait };
 
       const { results, repeated } = await this.#messages.settleBatch(
         this.#group,
@@ -350,13 +373,14 @@ const messageOf = ({ settlement }: Pending) =>
   'message' in settlement ? settlement.message : undefined;
 const onSentOf = ({ settlement }: Pending) =>
   settlement.kind === 'ack' ? settlement.onSent : undefined;
+const isDeferrable = ({ settlement }: Pending) => settlement.kind === 'ack' && settlement.mayWait;
 
-function batchSize(waiting: readonly Pending[], open: number): number {
+function batchSize(waiting: readonly Pending[], open: number, deferrable: number): number {
   if (open >= openMax) {
     return 0;
   }
-  // A batch waits for the open requests, unless an ack with `onSent` is waiting.
-  if (open > 0 && !waiting.some(onSentOf)) {
+  // A batch waits for the requests that are being committed, unless an ack with `onSent` is waiting.
+  if (open > deferrable && !waiting.some(onSentOf)) {
     return 0;
   }
 

@@ -79,7 +79,7 @@ export const releaseTimeoutMs = 2_000;
 
 const lastPartitionsMax = 10_000;
 
-type SettleOptions = InternalCallOptions & Pick<RestCall, 'onSent'>;
+type SettleOptions = InternalCallOptions & Pick<MessageCall, 'onSent' | 'mayWait'>;
 
 const receiveUsage: MethodUsage<InternalCallOptions> = {
   call: 'receive(name, request, …)',
@@ -87,7 +87,7 @@ const receiveUsage: MethodUsage<InternalCallOptions> = {
 };
 const settleUsage: MethodUsage<SettleOptions> = {
   call: 'settle(request, …)',
-  takes: { ...callOptions, onSent: true },
+  takes: { ...callOptions, onSent: true, mayWait: true },
 };
 const searchUsage: MethodUsage<SearchOptions> = {
   call: 'search(text, …)',
@@ -446,7 +446,7 @@ export class GroupMessages {
       throw missingNameError();
     }
 
-    const { signal, timeoutMs, requestId, onSent, isPeriodic } = options;
+    const { signal, timeoutMs, requestId, onSent, mayWait, isPeriodic } = options;
     const group =
       this.#paths === queuePaths ? { queue: String(name) } : { subscription: String(name) };
     const place = group.queue === undefined ? this.#lastPartitions.get(name) : group;
@@ -465,6 +465,7 @@ export class GroupMessages {
       timeoutMs,
       requestId,
       onSent,
+      mayWait,
       isOfWorker,
     });
   }

@@ -6,7 +6,7 @@ import { atEndOfTick } from '../transport/timers.ts';
  */
 export class Batcher<Item> {
   readonly #sizeOf: (waiting: readonly Item[], open: number) => number;
-  readonly #deliver: (batch: Item[]) => Promise<void>;
+  readonly #deliver: (batch: Item[], open: number) => Promise<void>;
   #waiting: Item[] = [];
   #open = 0;
   #isWaking = false;
@@ -16,11 +16,11 @@ export class Batcher<Item> {
    * Creates a batcher.
    * @param sizeOf returns how many of the waiting items form the next batch, beside `open` batches
    * in flight. At least one if none is in flight.
-   * @param deliver processes a batch completely. It must not reject.
+   * @param deliver processes a batch completely. `open` includes this batch. It must not reject.
    */
   constructor(
     sizeOf: (waiting: readonly Item[], open: number) => number,
-    deliver: (batch: Item[]) => Promise<void>,
+    deliver: (batch: Item[], open: number) => Promise<void>,
   ) {
     this.#sizeOf = sizeOf;
     this.#deliver = deliver;
@@ -59,7 +59,7 @@ export class Batcher<Item> {
       }
       this.#open += 1;
       const batch = this.#waiting.splice(0, size);
-      void this.#deliver(batch).then(this.#ended);
+      void this.#deliver(batch, this.#open).then(this.#ended);
     }
 
     if (this.#open === 0) {

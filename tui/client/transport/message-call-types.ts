@@ -24,6 +24,8 @@ export interface MessageCall
   readonly body: string | Uint8Array;
   readonly group?: GroupRef;
   readonly idempotencyKey?: string | undefined;
+  /** Whether a settle may wait for the node's next commit. Only the socket can say so. */
+  readonly mayWait?: boolean | undefined;
 }
 
 export type MessageResponse = Pick<CallResponse, 'body' | 'repeated' | 'requestId'> & {
@@ -60,7 +62,7 @@ export const isReceive = ({ kind }: MessageCall): boolean =>
 
 /** Returns the REST form of a call. `waitMs` shortens the wait of a receive. */
 export function restCallOf(
-  { kind, group, idempotencyKey, ...call }: MessageCall,
+  { kind, group, idempotencyKey, mayWait: _mayWait, ...call }: MessageCall,
   waitMs = call.waitMs,
 ): RestCall {
   if (group === undefined) {

@@ -578,7 +578,10 @@ export class Worker implements WorkerControls {
       // it may crash.
       const onSent = () => (this.#waiting.length > 0 ? this.#freeSoon(resolve) : resolve());
 
-      const acked = mayGoOn ? ReceivedMessage.ackForWorker(message, onSent) : message.ack();
+      const mayWait = this.#options.onDone === undefined;
+      const acked = mayGoOn
+        ? ReceivedMessage.ackForWorker(message, onSent, mayWait)
+        : message.ack();
       acked.then(onResponse, (error) => {
         report(error);
         onResponse();

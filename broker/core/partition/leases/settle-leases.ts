@@ -108,7 +108,7 @@ export function settleLeases(
 
   const lastAppended = appendEndings(leader, group, acked, failed, by);
   last = Math.max(last, lastAppended);
-  if (input.mayWait && !deliveryNeedsAcks(leader, dispatcher)) {
+  if (input.mayWait && !dependsOnAcks(leader, dispatcher)) {
     leader.allowWait(lastAppended);
   }
   runDispatcher(leader, dispatcher);
@@ -171,10 +171,13 @@ function readMissingJobs(
   return true;
 }
 
-/** Whether a group's order, limits or rules can keep a message back until an ack is committed. */
-function deliveryNeedsAcks({ gates }: LeaderContext, { group, leases }: GroupDispatcher): boolean {
-  const isLimited = group.definition.maxLeased !== undefined || leases.size >= limits.leasedMax / 2;
-  return isLimited || group.index !== undefined || gates.has(group.id);
+/** Whether the next delivery or send of a group can depend on the commit of an ack. */
+function dependsOnAcks({ gates }: LeaderContext, { group, leases }: GroupDispatcher): boolean {
+  const { maxLeased, maxLength, maxBytes, dedupUntil } = group.definition;
+  const limitsLeases = maxLeased !== undefined || leases.size >= limits.leasedMax / 2;
+  const limitsDelivery = limitsLeases || group.index !== undefined || gates.has(group.id);
+  const limitsSends = maxLength > 0 || maxBytes > 0 || Boolean(dedupUntil);
+  return limitsDelivery || limitsSends;
 }
 
 /** Finds the lease for a token. */

@@ -37,14 +37,11 @@ import {
 } from '../send-receive-settle.ts';
 import { countFailed } from '../settle-call-rate-limit.ts';
 import { UnsentResponses } from '../unsent-responses.ts';
-import { AckBatcher } from './ack-batcher.ts';
 import { SocketMemory } from './socket-memory.ts';
 import { ServerWebSocket } from './web-socket.ts';
 
 /** The number of responses with leased messages that a client can still cancel. */
 const cancellableMax = 16;
-/** A settle with at most this many plain acks may wait for others. */
-const heldAcksMax = 32;
 /** The heap that a waiting call takes beside its body, roughly. */
 const waitingCallBytes = 1_000;
 
@@ -98,7 +95,6 @@ export class SocketCalls {
   /** The user who opened the socket. The response to a call without a caller counts for them. */
   readonly #user: string;
   readonly #origin: CallOrigin;
-  readonly #acks = new AckBatcher();
   readonly #usage: { open: number; endedAt: number };
   #callsLeft: number = limits.requestsPerConnectionMax;
   #token: string | undefined;
@@ -255,13 +251,8 @@ export class SocketCalls {
       return;
     }
 
-    const start = () => this.#await(call, settle(this.#edge, { identity, body, groups, name }));
-    if (hasFewAcks(body)) {
-      this.#acks.add(start);
-    } else {
-      this.#acks.flush();
-      start();
-    }
+    const mayWait = head.mayWait === 'true';
+    this.#await(call, settle(this.#edge, { identity, body, groups, name, mayWait }));
   }
 
   #send({ kind, head, body: bytes }: DecodedCallFrame, identity: Identity): Promise<CallResult> {
@@ -314,9 +305,6 @@ export class SocketCalls {
       call.reservation ?? this.#edge.router.memory.answers.open(call.identity?.user ?? this.#user);
     this.#unsent.add(reservation, bytes);
 
-    if (call.receive?.onLeave) {
-      this.#acks.delivered();
-    }
     if (this.#open.size > 1 || bytes > partBytes) {
       this.#webSocket.gatherWrites();
     }
@@ -426,9 +414,3 @@ function parseBody(kind: number, bytes: Buffer): unknown {
   }
   return readBody(bytes, kind === frameKinds.sendJson ? parseSendBody : parseAnyJson);
 }
-
-/** Whether a settle request is a short list of acks, and nothing else. */
-const hasFewAcks = (request: SettleRequest): boolean =>
-  request.ack !== undefined &&
-  request.ack.length <= heldAcksMax &&
-  Object.keys(request).length === 1;

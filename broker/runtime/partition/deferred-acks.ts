@@ -7,11 +7,18 @@ import { type After, afterOn, type Clock } from '../time/clock.ts';
 const heldBytesMax = 16 * 1024;
 
 /**
- * The newest entries of a leader, while they are only acks of MQTT subscribers that nothing waits
- * for. They go to the disk and to the followers in one batch with the partition's next entries, so
- * no replica syncs for them alone. Any other transaction of this node also takes them along.
+ * Lets a job cost one sync instead of two.
+ *
+ * A worker starts its next job without the response to its ack, and an MQTT subscriber gets no
+ * response at all. So the leader holds such acks in memory, for at most `limits.ackWaitMs`. They go
+ * to the disk and to the followers with the partition's next entries, or with any other transaction
+ * of this node. An ack is still confirmed only after its commit.
+ *
+ * Three parties can know that something waits for an ack, and then it is not held. The client marks
+ * the acks that its program does not wait for (settler.ts). The core knows whether a key or a limit
+ * depends on them (settle-leases.ts). And this class knows of the calls that wait for a job's end.
  */
-export class DeferredPubacks {
+export class DeferredAcks {
   readonly #journal: Journal;
   readonly #clock: Clock;
   readonly #after: After;
@@ -20,6 +27,7 @@ export class DeferredPubacks {
   /** The monotonic time at which the held entries are written. */
   #dueAt = Number.POSITIVE_INFINITY;
   #stopTimer: (() => void) | undefined;
+  #suspensions = 0;
 
   constructor(
     { journal, clock }: { readonly journal: Journal; readonly clock: Clock },
@@ -34,7 +42,8 @@ export class DeferredPubacks {
   /** Writes the leader's next entries within `waitMs`, together with the held ones. */
   append(next: AppendedEntries, waitMs = 0): void {
     const batch = this.#batch === undefined ? next : joined(this.#batch, next);
-    if (waitMs === 0 || sumOf(batch.entries, ({ length }) => length) > heldBytesMax) {
+    const mayWait = waitMs > 0 && this.#suspensions === 0;
+    if (!mayWait || sumOf(batch.entries, ({ length }) => length) > heldBytesMax) {
       this.forget();
       this.#write(batch);
       return;
@@ -50,11 +59,21 @@ export class DeferredPubacks {
     }
   }
 
-  /** Writes the held entries if a request may wait for them without appending an entry itself. */
+  /**
+   * Writes the held entries if an input may wait for them without appending an entry itself. A
+   * worker that stops cancels its receive, and then waits for its acks.
+   */
   releaseFor({ type, mayWait }: { readonly type?: unknown; readonly mayWait?: unknown }): void {
-    if (type === 'handOver' || (type === 'settle' && !mayWait)) {
+    if (type === 'handOver' || type === 'cancelReceive' || (type === 'settle' && !mayWait)) {
       this.release();
     }
+  }
+
+  /** Writes the held entries, and holds no others until the result is disposed of. */
+  suspend(): Disposable {
+    this.release();
+    this.#suspensions += 1;
+    return { [Symbol.dispose]: () => this.#suspensions-- };
   }
 
   /** Writes the held entries now. */

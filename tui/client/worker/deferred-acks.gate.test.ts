@@ -119,11 +119,16 @@ scenario('the ack of a job whose sender already waits is committed at once', {},
   await worker.stop();
 });
 
+scenario('a deferred ack makes space in a full queue', { maxLength: 1 }, async (rig) => {
+  const { worker, handled } = await runOneJob(rig);
+  await rig.jobs.send({ payload: 'second' });
+  await waitUntil('the second job has run', () => handled.length === 2);
+  await worker.stop();
+});
+
 const dependentQueues = {
   'key order': [{ ordered: 'key' }, { key: 'a' }],
   maxLeased: [{ maxLeased: 5 }, {}],
-  maxLength: [{ maxLength: 5 }, {}],
-  maxBytes: [{ maxBytes: 100_000 }, {}],
   'unique jobs': [{ dedupUntil: 'end' }, { dedupId: 'a' }],
 } as const;
 

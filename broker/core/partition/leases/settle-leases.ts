@@ -171,13 +171,15 @@ function readMissingJobs(
   return true;
 }
 
-/** Whether the next delivery or send of a group can depend on the commit of an ack. */
+/**
+ * Whether the next delivery or send of a group can depend on the commit of an ack.
+ * The limits of its backlog cannot, because they count uncommitted acks.
+ */
 function dependsOnAcks({ gates }: LeaderContext, { group, leases }: GroupDispatcher): boolean {
-  const { maxLeased, maxLength, maxBytes, dedupUntil } = group.definition;
+  const { maxLeased, dedupUntil } = group.definition;
   const limitsLeases = maxLeased !== undefined || leases.size >= limits.leasedMax / 2;
   const limitsDelivery = limitsLeases || group.index !== undefined || gates.has(group.id);
-  const limitsSends = maxLength > 0 || maxBytes > 0 || Boolean(dedupUntil);
-  return limitsDelivery || limitsSends;
+  return limitsDelivery || Boolean(dedupUntil);
 }
 
 /** Finds the lease for a token. */

@@ -173,10 +173,14 @@ export async function memoryOf({ processes }: BenchBroker): Promise<number> {
   return (heapUsed + arrayBuffers) / 1024;
 }
 
-/** The MQTT address of a node, whose second address it must be. A single node needs no name. */
-export function mqttUrlOf({ folder }: BenchBroker, node = ''): string {
-  return JSON.parse(readFileSync(join(folder, node, 'node.json'), 'utf8')).addresses[1];
+/** The addresses of a node, in the order of its setting `listen`. A single node needs no name. */
+export function addressesOf({ folder }: BenchBroker, node = ''): string[] {
+  return JSON.parse(readFileSync(join(folder, node, 'node.json'), 'utf8')).addresses;
 }
+
+/** The MQTT address of a node, whose second address it must be. */
+export const mqttUrlOf = (broker: BenchBroker, node?: string): string =>
+  addressesOf(broker, node)[1]!;
 
 /** Waits until every partition has a leader and all its replicas. */
 export function inSync(client: Chasqui): Promise<Cluster> {

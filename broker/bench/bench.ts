@@ -16,6 +16,7 @@ import type { Benchmark, BenchResult, Scale } from './harness/benchmark.ts';
 import { reportConditions, reportResult } from './harness/report.ts';
 import { idle } from './idle.bench.ts';
 import { incidents } from './incidents.bench.ts';
+import { interfaces } from './interfaces.bench.ts';
 import { lightLoad } from './light-load.bench.ts';
 import { atTheLimits, clusterAtTheLimits } from './limits.bench.ts';
 import { matches } from './matches.bench.ts';
@@ -43,6 +44,7 @@ const longBenchmarks: readonly Benchmark[] = [
   peers,
   steady,
   topics,
+  interfaces,
   idle,
   incidents,
   timings,
@@ -76,7 +78,7 @@ const usage = [
   ...clusterBenchmarks.map(lineOf),
   '  --seconds N       duration of each measurement (default 4)',
   '  --rounds N        rounds of everyday, peers, steady, stores, distance and failover (default 5)',
-  '  --only PATTERN    the rows of everyday, peers, steady, stores, distance, topics, failover, outages, limits or features whose title matches, such as "one send, (Chasqui|Redis)"',
+  '  --only PATTERN    the rows of everyday, interfaces, peers, steady, stores, distance, topics, failover, outages, limits or features whose title matches, such as "one send, (Chasqui|Redis)"',
   '  --against DIR     a built checkout of another commit, as one more side of everyday, peers, steady, distance and topics',
   '  --profile DIR     CPU profiles of nodes and client',
   '  --megabytes N     the backlog of growth (default 1000)',

@@ -4,7 +4,7 @@ import { limits } from '../../proto/limits.ts';
 import { type BenchBroker, queue, startBroker } from './bench-broker.ts';
 import type { Benchmark, BenchResult, Finding, Scale } from './harness/benchmark.ts';
 import { createQueues } from './harness/create-queues.ts';
-import { readThreadTimes, sumTimes } from './harness/measure.ts';
+import { cpuShare, readThreadTimes } from './harness/measure.ts';
 import { escapeKey, homeText, openScreen } from './open-screen.ts';
 
 type Screen = Awaited<ReturnType<typeof openScreen>>;
@@ -92,14 +92,6 @@ async function runTraffic({ client: { messages } }: BenchBroker, seconds: number
   }
 }
 
-/** The screen's share of a core during `work`, in percent. */
-async function cpuShare({ pid }: Screen, work: () => Promise<unknown>): Promise<number> {
-  const cpuMs = () => sumTimes(readThreadTimes([pid])) / 1000;
-  const before = { cpuMs: cpuMs(), at: performance.now() };
-  await work();
-  return (100 * (cpuMs() - before.cpuMs)) / (performance.now() - before.at);
-}
-
 async function idleFindings(screen: Screen, seconds: number): Promise<Finding[]> {
   const findings: Finding[] = [];
   const views = [
@@ -109,7 +101,7 @@ async function idleFindings(screen: Screen, seconds: number): Promise<Finding[]>
   for (const [name, keys, expected] of views) {
     await screen.press(keys, expected);
     await sleep(1_000 * seconds);
-    const value = await cpuShare(screen, () => sleep(5_000 * seconds));
+    const value = await cpuShare(screen.pid, () => sleep(5_000 * seconds));
     findings.push({ what: `${name} while nothing changes`, value, unit: '% of a core', atMost: 3 });
   }
   return findings;
@@ -132,7 +124,7 @@ async function loadFindings(
     await screen.press(keys, expected);
     await runTraffic(node, seconds);
     const before = memory();
-    const value = await cpuShare(screen, () => runTraffic(node, 3 * seconds));
+    const value = await cpuShare(screen.pid, () => runTraffic(node, 3 * seconds));
     findings.push(
       { what: `${name}, 1,000 messages a second`, value, unit: '% of a core', atMost: 20 },
       { what: `${name}: memory after ${3 * seconds} s`, value: memory() / before, unit: '×' },

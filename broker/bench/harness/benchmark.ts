@@ -52,7 +52,7 @@ export interface Row {
   readonly nodeMicros: ThreadTimes;
 }
 
-type Unit = '/s' | '×' | 'ms' | 's' | 'KB' | '%' | '% of a core';
+type Unit = '/s' | '×' | 'ms' | 's' | 'KB' | 'MB' | '%' | '% of a core';
 
 /** A published number, or one that explains it. `atLeast` and `atMost` are its target. */
 export interface Finding {

@@ -124,6 +124,14 @@ export function readThreadTimes(pids: readonly number[]): ThreadTimes {
   return times;
 }
 
+/** Measures a process's share of a core during `work`, in percent. */
+export async function cpuShare(pid: number, work: () => Promise<unknown>): Promise<number> {
+  const cpuMs = () => sumTimes(readThreadTimes([pid])) / 1000;
+  const before = { cpuMs: cpuMs(), at: performance.now() };
+  await work();
+  return (100 * (cpuMs() - before.cpuMs)) / (performance.now() - before.at);
+}
+
 /**
  * Reads the CPU time of servers. Their child processes count as `others`: PostgreSQL has one for
  * each connection.

@@ -293,6 +293,7 @@ export const layers: readonly Layer[] = [
       'graphile-worker',
       'redis',
       'amqplib',
+      '@aws-sdk/client-sqs',
     ],
     node: true,
   },

@@ -8,7 +8,8 @@ import { QueueName } from '../../proto/http/common-schemas.ts';
 import { ReceiveRequest, SettleRequest } from '../../proto/http/messages.ts';
 import { limits } from '../../proto/limits.ts';
 import { type DeliveryOptions, deliveryOptions, deliveryOptionsOf } from '../../proto/options.ts';
-import { isJsonContent, isNestedDeeper } from '../../proto/shared/text/json/json-scan.ts';
+import { isJsonContent } from '../../proto/shared/text/json/json-scan.ts';
+import { jsonProblem } from '../../proto/shared/text/json/json-syntax.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type * as api from './messages/message-types.ts';
 
@@ -567,18 +568,10 @@ export function payloadProblem(payload: Uint8Array, contentType: string): Proble
   if (!isJsonContent(contentType)) {
     return undefined;
   }
-  if (isNestedDeeper(payload, limits.jsonDepthMax)) {
+  const problem = jsonProblem(payload, limits.jsonDepthMax);
+  if (problem === 'depth') {
     return 'is nested too deeply';
   }
-  return isJsonText(payload) ? undefined : `is not JSON, which ${contentType} says`;
-}
-
-function isJsonText(bytes: Buffer): boolean {
-  try {
-    // The syntax of JSON is ASCII, so the faster decoding as Latin-1 gives the same verdict.
-    JSON.parse(bytes.toString('latin1'));
-    return isUtf8(bytes);
-  } catch {
-    return false;
-  }
+  const isJson = problem === undefined && isUtf8(payload);
+  return isJson ? undefined : `is not JSON, which ${contentType} says`;
 }

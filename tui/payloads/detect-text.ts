@@ -1,15 +1,13 @@
 // Tells JSON, text and other bytes apart.
 import { isUtf8 } from 'node:buffer';
 import { limits } from '../../proto/limits.ts';
-import { isNestedDeeper } from '../../proto/shared/text/json/json-scan.ts';
-import { isJson } from '../text/payload-text.ts';
+import { jsonProblem } from '../../proto/shared/text/json/json-syntax.ts';
 
 /** Whether the bytes are a JSON object or list. MQTT 3.1.1 has no content type to say so. */
 export const isJsonDocument = (bytes: Buffer): boolean =>
   /^\s*[[{]/.test(bytes.toString('latin1', 0, 64)) &&
   isUtf8(bytes) &&
-  !isNestedDeeper(bytes, limits.jsonDepthMax) &&
-  isJson(bytes.toString());
+  jsonProblem(bytes, limits.jsonDepthMax) === undefined;
 
 /** Whether the bytes are UTF-8, without control characters at their start. */
 export function isText(bytes: Buffer): boolean {

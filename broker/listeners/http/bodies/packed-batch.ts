@@ -1,4 +1,3 @@
-import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { FastifyInstance } from 'fastify';
 import { packedBatchType } from '../../../../proto/calls/packed-batch-media-types.ts';
 import type { ReceiptRun } from '../../../../proto/http/messages.ts';
@@ -8,7 +7,7 @@ import { invalidField, payloadProblem } from '../../../router/input-checks.ts';
 import type { SendResult } from '../../../router/messages/message-types.ts';
 import type { Router } from '../../../router/router-interface.ts';
 import { startWhenAdmitted } from '../send-admission.ts';
-import { parseAnyJson, partBytesMax, readBody, toParser } from './request-body.ts';
+import { parseAnyJson, partBytesMax, readBody, takeStepPerTick, toParser } from './request-body.ts';
 
 /** An item of a packed batch before the schema has checked it. */
 type Item = { payload?: unknown; readonly contentType?: unknown } | null;
@@ -61,21 +60,15 @@ export function readPackedBatch(body: Buffer): unknown {
     return head;
   }
 
-  const steps = attachPayloads(head.messages, body, headEnd + 1);
-  return steps.next().done ? head : finishStepPerTick(steps).then(() => head);
+  const attaching = takeStepPerTick(attachPayloads(head.messages, body, headEnd + 1));
+  return attaching === undefined ? head : attaching.then(() => head);
 }
 
-/**
- * Takes one step in each tick of the event loop. Checking megabytes of JSON at once would hold up
- * other requests.
- */
-async function finishStepPerTick(steps: Iterator<void>): Promise<void> {
-  do {
-    await nextTurn();
-  } while (!steps.next().done);
-}
-
-function* attachPayloads(items: readonly Item[], body: Buffer, start: number): Generator<void> {
+function* attachPayloads(
+  items: readonly Item[],
+  body: Buffer,
+  start: number,
+): Generator<void, undefined> {
   let at = start;
   let pausedAt = start;
   let count = 0;

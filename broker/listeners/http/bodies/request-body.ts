@@ -11,6 +11,7 @@ import {
   findValues,
   isNestedDeeper,
 } from '../../../../proto/shared/text/json/json-scan.ts';
+import { jsonProblem } from '../../../../proto/shared/text/json/json-syntax.ts';
 import { BrokerError } from '../../../core/broker-error.ts';
 import type { MemoryBudget } from '../../../core/memory/memory-budget.ts';
 import { invalidField } from '../../../router/input-checks.ts';
@@ -84,12 +85,6 @@ export function ignoreContentTypeParameters(app: FastifyInstance): void {
 type ReadJson = (json: Buffer) => unknown;
 
 /**
- * A request body above this size is parsed in several steps, so that it does not hold up other
- * requests.
- */
-const wholeBytesMax = 512 * 1024;
-
-/**
  * The most lists, objects and fields of a body. Each takes about 64 bytes when parsed, so they fit
  * a tenth of the heap.
  */
@@ -154,36 +149,79 @@ const payloadPath = ['messages', '*', 'payload'];
 
 /**
  * Parses a publish request, but keeps each message's `payload` as raw bytes. Parsing a payload
- * would lose number precision, white space and duplicate keys.
+ * would lose number precision, white space and duplicate keys. Returns a promise only for a body of
+ * more than `partBytesMax`.
  */
 export const parseSendBody: ReadJson = (json) => {
   const payloads = findValues(json, payloadPath, limits.jsonDepthMax);
   if (payloads === undefined) {
     throw tooDeep();
   }
-  if (json.length <= wholeBytesMax) {
-    return withPayloadText(parse(json), json, payloads);
-  }
-  const found = payloads.filter((span) => span !== undefined);
-  return parseInParts(json, found, parse).then((body) => withPayloadText(body, json, payloads));
+  return takeStepPerTick(readAroundPayloads(json, payloads));
 };
 
-function withPayloadText(
-  parsed: unknown,
+const jsonNull = Buffer.from('null');
+
+/** Checks the syntax of the payloads, and parses only the text around them. */
+function* readAroundPayloads(
   json: Buffer,
-  payloads: readonly (ByteRange | undefined)[],
-): unknown {
-  const body = parsed as { readonly messages: { payload: unknown }[] };
-  for (const [index, span] of payloads.entries()) {
+  spans: readonly (ByteRange | undefined)[],
+): Generator<void, unknown> {
+  const payloads = new Map<number, Buffer>();
+  const rest: Buffer[] = [];
+  let end = 0;
+  let pausedAt = 0;
+  for (const [index, span] of spans.entries()) {
     if (span === undefined) {
       continue;
     }
+    if (end - pausedAt >= partBytesMax) {
+      pausedAt = end;
+      yield;
+    }
+
     // Copy, because a slice would keep the whole body in memory.
     const payload = Buffer.allocUnsafe(span.end - span.start);
     json.copy(payload, 0, span.start, span.end);
+    if (jsonProblem(payload, limits.jsonDepthMax) !== undefined) {
+      throwSyntaxError(json);
+    }
+    payloads.set(index, payload);
+    rest.push(json.subarray(end, span.start), jsonNull);
+    end = span.end;
+  }
+
+  let body: { readonly messages: { payload: unknown }[] };
+  try {
+    body = JSON.parse(Buffer.concat([...rest, json.subarray(end)]).toString());
+  } catch {
+    throwSyntaxError(json);
+  }
+  for (const [index, payload] of payloads) {
     body.messages[index]!.payload = payload;
   }
   return body;
+}
+
+/** Throws the error of an invalid body. Parsing all of it gives the error's true position. */
+function throwSyntaxError(json: Buffer): never {
+  parse(json);
+  throw new BrokerError('invalid_json');
+}
+
+/**
+ * Bytes of JSON payloads to check per tick of the event loop (under 1 ms). A larger payload is
+ * checked whole.
+ */
+export const partBytesMax = 256 * 1024;
+
+/**
+ * Takes one step in each tick of the event loop, so that other requests run in between. Returns a
+ * promise only if there are several steps.
+ */
+export function takeStepPerTick<T>(steps: Iterator<void, T>): T | Promise<T> {
+  const step = steps.next();
+  return step.done ? step.value : nextTurn().then(() => takeStepPerTick(steps));
 }
 
 type ParserDone = (error: Error | null, value?: unknown) => void;
@@ -250,43 +288,6 @@ export function keepOnePayloadText(app: FastifyInstance): void {
     }
     return body;
   });
-}
-
-/**
- * Bytes of a large JSON body to parse per tick of the event loop (about 1 ms). A larger value is
- * parsed whole.
- */
-export const partBytesMax = 256 * 1024;
-
-const jsonNull = Buffer.from('null');
-
-/**
- * Parses a large JSON text in steps, so that other requests run in between. The values in the given
- * ascending byte ranges are only checked for syntax, and are `null` in the result. An error's
- * position may be relative to a range.
- */
-export async function parseInParts(
-  json: Buffer,
-  values: readonly ByteRange[],
-  parse: (json: Buffer) => unknown,
-): Promise<unknown> {
-  const rest: Buffer[] = [];
-  let end = 0;
-  for (const value of values) {
-    rest.push(json.subarray(end, value.start), jsonNull);
-    end = value.end;
-  }
-  const result = parse(Buffer.concat([...rest, json.subarray(end)]));
-  let bytes = 0;
-  for (const value of values) {
-    bytes += value.end - value.start;
-    if (bytes > partBytesMax) {
-      await nextTurn();
-      bytes = value.end - value.start;
-    }
-    parse(json.subarray(value.start, value.end));
-  }
-  return result;
 }
 
 const compile = AjvCompiler();

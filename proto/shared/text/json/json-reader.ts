@@ -1,6 +1,7 @@
 import { decodeUtf8 } from '../../bytes.ts';
 import type { Steps } from '../../stepwise-work.ts';
 import { afterSpace } from './json-scan.ts';
+import { afterEscape, afterWord, isSpace } from './json-syntax.ts';
 
 /** The bytes of a payload that one step of a search reads. */
 export const stepBytes = 16 * 1024;
@@ -13,18 +14,11 @@ const closeObject = 0x7d;
 const backslash = 0x5c;
 const comma = 0x2c;
 const colon = 0x3a;
-const minus = 0x2d;
-const point = 0x2e;
-const zero = 0x30;
-const letterU = 0x75;
 const space = 0x20;
 
 export const isOpening = (byte: number | undefined): boolean =>
   byte === openListByte || byte === openObject;
 const isClosing = (byte: number): boolean => byte === closeList || byte === closeObject;
-const isSpace = (byte: number): boolean =>
-  byte === space || byte === 0x0a || byte === 0x0d || byte === 0x09;
-const isDigit = (byte: number): boolean => byte >= zero && byte <= zero + 9;
 
 /** The part of the grammar that comes next. `nothing` follows a syntax error. */
 type Expected = 'value' | 'restOfValue' | 'name' | 'restOfName' | 'colon' | 'comma' | 'nothing';
@@ -115,12 +109,8 @@ export class JsonReader {
     if (isOpening(byte)) {
       this.#open(byte);
     } else {
-      const end =
-        byte === minus || isDigit(byte)
-          ? endOfNumber(this.#json, this.start)
-          : endOfWord(this.#json, this.start);
-      this.#expected = end < 0 ? 'nothing' : 'comma';
-      this.#at = end;
+      this.#at = afterWord(this.#json, this.start);
+      this.#expected = this.#at > this.#json.length ? 'nothing' : 'comma';
     }
     this.end = this.#at;
     return this.#expected !== 'nothing';
@@ -243,64 +233,11 @@ function endOfCharacters(json: Uint8Array, start: number, until: number): number
     if (byte === quoteByte || byte < space) {
       break;
     }
-    const length = byte === backslash ? lengthOfEscape(json, at) : 1;
-    if (length === 0) {
+    const next = byte === backslash ? afterEscape(json, at) : at + 1;
+    if (next > json.length) {
       break;
     }
-    at += length;
+    at = next;
   }
   return at;
-}
-
-const byteSet = (characters: string): ReadonlySet<number | undefined> =>
-  new Set(Array.from(characters, (character) => character.charCodeAt(0)));
-
-const hexDigits = byteSet('0123456789abcdefABCDEF');
-const shortEscapes = byteSet('"\\/bfnrt');
-const signs = byteSet('+-');
-const exponentLetters = byteSet('eE');
-
-/** The length of the escape whose backslash is at `start`, or 0 if it is invalid. */
-function lengthOfEscape(json: Uint8Array, start: number): number {
-  if (json[start + 1] !== letterU) {
-    return shortEscapes.has(json[start + 1]) ? 2 : 0;
-  }
-  for (let at = start + 2; at < start + 6; at++) {
-    if (!hexDigits.has(json[at])) {
-      return 0;
-    }
-  }
-  return 6;
-}
-
-/** The end of the number at `start`. Like the functions below, it gives -1 for a syntax error. */
-function endOfNumber(json: Uint8Array, start: number): number {
-  let at = json[start] === minus ? start + 1 : start;
-  at = json[at] === zero ? at + 1 : endOfDigits(json, at);
-  if (at >= 0 && json[at] === point) {
-    at = endOfDigits(json, at + 1);
-  }
-  if (at >= 0 && exponentLetters.has(json[at])) {
-    at = endOfDigits(json, signs.has(json[at + 1]) ? at + 2 : at + 1);
-  }
-  return at;
-}
-
-function endOfDigits(json: Uint8Array, start: number): number {
-  let at = start;
-  while (at < json.length && isDigit(json[at]!)) {
-    at += 1;
-  }
-  return at > start ? at : -1;
-}
-
-const words = ['true', 'false', 'null'].map((word) =>
-  Array.from(word, (letter) => letter.charCodeAt(0)),
-);
-
-function endOfWord(json: Uint8Array, start: number): number {
-  const word = words.find((letters) =>
-    letters.every((letter, index) => json[start + index] === letter),
-  );
-  return word === undefined ? -1 : start + word.length;
 }

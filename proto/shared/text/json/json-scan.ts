@@ -33,15 +33,16 @@ const shortString = 24;
  * the text.
  */
 function endOfString(json: Uint8Array, start: number): number {
-  // The bytes after an escaped quote go through the loop again, because a call of `indexOf` for
-  // each quote is slow.
+  // The bytes after an escape go through the loop again, because a call of `indexOf` for each
+  // escaped quote is slow.
   for (let at = start; ;) {
-    for (const far = at + shortString; at < far; at++) {
+    for (let far = at + shortString; at < far; at++) {
       if (json[at] === quote) {
         return at;
       }
       if (json[at] === backslash) {
         at += 1;
+        far = at + shortString;
       }
     }
     const end = json.indexOf(quote, at);

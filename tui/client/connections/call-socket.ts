@@ -13,6 +13,7 @@ import { ExchangeError } from '../transport/http-exchange.ts';
 import { abortGraceMs } from '../transport/long-poll-exchange.ts';
 import { isReceive, type MessageCall, type SocketTry } from '../transport/message-call-types.ts';
 import { callAfter, onAbort } from '../transport/timers.ts';
+import { isInPieces } from './connection-pool-types.ts';
 
 /** A call without a response. */
 interface OpenCall {
@@ -153,7 +154,7 @@ export class CallSocket {
       return false;
     }
     const head = headOf(call);
-    if (head.length > headLengthMax || call.body.length > frameBytesMax) {
+    if (head.length > headLengthMax || isInPieces(call.body) || call.body.length > frameBytesMax) {
       return false;
     }
 

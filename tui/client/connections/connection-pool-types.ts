@@ -33,11 +33,23 @@ export interface NodeRoute {
 
 export type OpenPool = (path: NodeRoute) => ConnectionPool;
 
+/** A large body whose pieces are written one after the other, which saves a copy of it. */
+export interface BodyInPieces {
+  readonly pieces: readonly (string | Uint8Array)[];
+  /** The size of all pieces, in bytes. */
+  readonly length: number;
+}
+
+export type RequestBody = string | Uint8Array | BodyInPieces;
+
+export const isInPieces = (body: RequestBody | null): body is BodyInPieces =>
+  typeof body === 'object' && body !== null && 'pieces' in body;
+
 export interface PoolRequest {
   readonly method: string;
   readonly path: string;
   readonly headers: Readonly<Record<string, string>>;
-  readonly body: string | Uint8Array | null;
+  readonly body: RequestBody | null;
   /** Whether the node may hold the request for a while. */
   readonly isPoll?: boolean | undefined;
   /** Whether the request tests the node, and so must not wait behind others. */

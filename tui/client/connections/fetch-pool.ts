@@ -1,5 +1,11 @@
 import { pollHeader } from '../../../proto/http/paths.ts';
-import type { ConnectionPool, PoolRequest, ResponseHandler } from './connection-pool-types.ts';
+import { joinPieces } from '../../../proto/shared/bytes.ts';
+import {
+  type ConnectionPool,
+  isInPieces,
+  type PoolRequest,
+  type ResponseHandler,
+} from './connection-pool-types.ts';
 
 export type Fetch = (url: string, init: RequestInit) => Promise<Response>;
 
@@ -60,11 +66,12 @@ function initOf({ method, headers, body }: PoolRequest, signal: AbortSignal): Re
   }
   // Without `no-store`, a browser delays a GET while another tab waits for the same URL.
   const options = { cache: 'no-store', redirect: 'manual' } as const;
+  const whole = isInPieces(body) ? joinPieces(body.pieces, body.length) : body;
   return {
     ...options,
     method,
     headers: checkedHeaders(others),
-    body: body as Exclude<RequestInit['body'], undefined>,
+    body: whole as Exclude<RequestInit['body'], undefined>,
     signal,
   };
 }

@@ -1,11 +1,12 @@
 import type { Dispatcher } from 'undici/index.js';
 import { limits } from '../../../proto/limits.ts';
 import { exchangeHttp, userAgent } from '../transport/http-exchange.ts';
-import type {
-  ConnectionPool,
-  NodeRoute,
-  PoolRequest,
-  ResponseHandler,
+import {
+  type ConnectionPool,
+  isInPieces,
+  type NodeRoute,
+  type PoolRequest,
+  type ResponseHandler,
 } from './connection-pool-types.ts';
 import { ConnectionWatchdog } from './connection-watchdog.ts';
 import { RequestLimiter } from './request-limiter.ts';
@@ -140,10 +141,14 @@ export class RestPool implements ConnectionPool {
     { method, path, headers, body }: PoolRequest,
     handler: ResponseHandler,
   ) {
-    return connections.dispatch(
-      { origin: this.#path.origin, method, path, headers, body },
-      handler,
-    );
+    const content = isInPieces(body)
+      ? {
+          headers: { ...headers, 'content-length': String(body.length) },
+          // undici documents an iterable as a body, but its types leave that out.
+          body: body.pieces as never,
+        }
+      : { headers, body };
+    return connections.dispatch({ origin: this.#path.origin, method, path, ...content }, handler);
   }
 
   async #probe(connections: Dispatcher, signal: AbortSignal): Promise<number> {

@@ -1,9 +1,14 @@
 import type { Receipt, ReceiptRun, Refused, SendResults } from '../../../proto/http/messages.ts';
+import { limits } from '../../../proto/limits.ts';
 import { encodeBase64, joinPieces, utf8Length } from '../../../proto/shared/bytes.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { ChasquiError } from '../chasqui-error.ts';
+import type { RequestBody } from '../connections/connection-pool-types.ts';
 import { hasResults, type MessageResponse } from '../transport/message-call-types.ts';
 import type { EncodedMessage } from './outgoing-message.ts';
+
+/** From this average size on, a write for each payload costs less than joining the payloads. */
+const ownWriteBytes = 32 * 1024;
 
 /** A message with its position in the sequence of its producer. */
 export interface NumberedMessage extends EncodedMessage {
@@ -33,7 +38,7 @@ export function packedBody(
   producerId: string,
   batch: readonly NumberedMessage[],
   decidedBelow: readonly (readonly [partition: number, sequence: number])[],
-): string | Uint8Array {
+): RequestBody {
   const below = decidedBelow.map(([partition, sequence]) => `"${partition}":${sequence}`);
   let head = `{"producerId":"${producerId}","decidedBelow":{${below.join()}},"messages":[`;
 
@@ -53,11 +58,16 @@ export function packedBody(
   }
   head += ']}]}\n';
 
-  if (batch.length === 1 && typeof batch[0]!.payload === 'string') {
+  const payloadBytes = sumOf(batch, (message) => message.size);
+  const mayFitSocket = payloadBytes <= limits.socketMessageBytesMax;
+  if (mayFitSocket && batch.length === 1 && typeof batch[0]!.payload === 'string') {
     return head + batch[0]!.payload;
   }
-  const size = utf8Length(head) + sumOf(batch, (message) => message.size);
-  return joinPieces([head, ...batch.map(({ payload }) => payload)], size);
+
+  const pieces = [head, ...batch.map(({ payload }) => payload)];
+  const length = utf8Length(head) + payloadBytes;
+  const staysInPieces = !mayFitSocket && payloadBytes >= batch.length * ownWriteBytes;
+  return staysInPieces ? { pieces, length } : joinPieces(pieces, length);
 }
 
 /** A message's JSON without its payload and the closing brace. */

@@ -5,12 +5,15 @@ import { callSocket } from '../../../proto/calls/websocket-framing.ts';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import type { Cluster } from '../../../proto/http/cluster.ts';
 import { ChasquiError } from '../chasqui-error.ts';
+import { isInPieces, type RequestBody } from '../connections/connection-pool-types.ts';
 import { seededRandom } from '../test/seeded-random.ts';
 import { type AdvanceClock, withClock } from '../test/with-clock.ts';
 import type { MessageCall, MessageResponse } from '../transport/message-call-types.ts';
 import { nextTick } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import { Sender, type SenderOptions } from './sender.ts';
+
+const textOf = (body: RequestBody) => (isInPieces(body) ? body.pieces.join('') : String(body));
 
 /** A send request that waits for the test to decide its fate. */
 class Request {
@@ -24,7 +27,7 @@ class Request {
   readonly result = Promise.withResolvers<MessageResponse>();
 
   constructor(call: MessageCall) {
-    const [head, packed] = String(call.body).split('\n');
+    const [head, packed] = textOf(call.body).split('\n');
     this.head = JSON.parse(head!);
     this.payloads =
       packed?.slice(1, -1).split('""') ?? this.head.messages.map(({ payload }) => payload);
@@ -515,7 +518,7 @@ test('after a late response a batch fits the socket, and it grows again with qui
   withClock(async (pass) => {
     const fitsAfter = async (...delays: number[]) => {
       const { call } = await requestAfter(pass, delays, '€'.repeat(300));
-      return Buffer.byteLength(call.body) <= callSocket.messageBytesMax;
+      return Buffer.byteLength(textOf(call.body)) <= callSocket.messageBytesMax;
     };
     assert.not(await fitsAfter(0));
     assert.ok(await fitsAfter(1_100));

@@ -1,7 +1,7 @@
 import { packedBatchType } from '../../../proto/calls/packed-batch-media-types.ts';
 import type { Problem } from '../../../proto/http/common-schemas.ts';
 import { messagePaths, queuePaths, subscriptionPaths } from '../../../proto/http/paths.ts';
-import type { ConnectionPool } from '../connections/connection-pool-types.ts';
+import type { ConnectionPool, RequestBody } from '../connections/connection-pool-types.ts';
 import { leaseRetryMs } from './backoff.ts';
 import type { ExchangeError, HttpRequest, HttpResponse } from './http-exchange.ts';
 import type { CallResponse, InternalCallOptions, RestCall } from './rest-call-types.ts';
@@ -21,7 +21,7 @@ export interface MessageCall
    * on the socket.
    */
   readonly kind: 'send' | 'sendJson' | 'receive' | 'receiveJson' | 'settle';
-  readonly body: string | Uint8Array;
+  readonly body: RequestBody;
   readonly group?: GroupRef;
   readonly idempotencyKey?: string | undefined;
   /** Whether a settle may wait for the node's next commit. Only the socket can say so. */

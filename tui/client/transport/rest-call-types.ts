@@ -1,3 +1,4 @@
+import type { RequestBody } from '../connections/connection-pool-types.ts';
 import type { PartitionRef } from '../nodes/known-leaders.ts';
 
 export interface CallOptions {
@@ -23,7 +24,7 @@ export interface RestCall extends InternalCallOptions {
   /** The URL's query parameters. Lists become repeated parameters; `undefined` is left out. */
   readonly query?: Readonly<Record<string, unknown>> | undefined;
   /** The request body: JSON text, unless `headers` name another content type. */
-  readonly body?: string | Uint8Array | undefined;
+  readonly body?: RequestBody | undefined;
   readonly headers?: Readonly<Record<string, string>> | undefined;
   /**
    * Whether the call is idempotent and may be retried after a lost response. `once` allows one

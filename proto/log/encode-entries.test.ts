@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { encodeEntries } from './encode-entries.ts';
+import { copyWithMargins, encodeEntries } from './encode-entries.ts';
 import { Entry } from './protobuf-types.ts';
 
 test('a kept entry pins no unrelated memory', () => {
@@ -33,7 +33,7 @@ test('entries have the bytes that the generated encoder writes', () => {
     { timestamp: 5, message: {} },
     { timestamp: 5, purged: {} },
   ];
-  const large = [65_535, 65_536, 2 ** 21 - 1, 2 ** 21].map((size) => Buffer.alloc(size, 'abc'));
+  const large = [32_767, 32_768, 2 ** 21 - 1, 2 ** 21].map((size) => Buffer.alloc(size, 'abc'));
   const largeEntries = large.flatMap((payload) => [
     { timestamp: 5, message: { ...message, payload } },
     { message: { payload } },
@@ -44,6 +44,24 @@ test('entries have the bytes that the generated encoder writes', () => {
       assert.is(Buffer.compare(bytes, Entry.encode(batch[index]!).finish()), 0, `entry ${index}`);
     }
   }
+});
+
+test('an entry is written around a payload with margins once, and only if its fields fit', () => {
+  const payload = copyWithMargins(Buffer.alloc(100_000, 'abc'));
+  const keys = ['k'.repeat(2_000), 'first', 'other'];
+  const entries = keys.map((key) => ({
+    timestamp: 1_800_000_000_000,
+    message: { stream: 2 ** 40, payload, key },
+  }));
+  const expected = entries.map((entry) => Buffer.from(Entry.encode(entry).finish()));
+
+  const encoded = encodeEntries(entries);
+
+  assert.equal(
+    encoded.map(({ buffer }) => buffer === payload.buffer),
+    [false, true, false],
+  );
+  assert.ok(expected.every((bytes, index) => bytes.equals(encoded[index]!)));
 });
 
 test.run();

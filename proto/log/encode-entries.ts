@@ -14,7 +14,11 @@ const timestampTag = 1 << 3;
 const messageTag = (messageField << 3) | 2;
 const slabBytes = 64 * 1024;
 /** From this size on, the copies of a payload cost more than a buffer for each entry. */
-const largePayloadBytes = 64 * 1024;
+export const ownBufferBytes = 32 * 1024;
+/** The space around a payload for the other fields of its entry. Usual keys and headers fit. */
+const marginBytes = { before: 64, after: 1024 };
+/** The results of `copyWithMargins` around which no entry was written yet. */
+const unusedMargins = new WeakSet<Uint8Array>();
 let slab = Buffer.alloc(0);
 let used = 0;
 
@@ -29,10 +33,22 @@ export function encodeEntries(entries: readonly IEntry[]): Uint8Array[] {
 }
 
 function isLarge({ message }: IEntry): boolean {
-  return (message?.payload?.length ?? 0) >= largePayloadBytes;
+  return (message?.payload?.length ?? 0) >= ownBufferBytes;
 }
 
-/** Returns the same bytes as `Entry.encode`, but copies a large payload only once. */
+/**
+ * Copies a large payload into the buffer that its entry will have. Encoding then only writes the
+ * other fields around it. The payload's own bytes never change.
+ */
+export function copyWithMargins(payload: Uint8Array): Buffer {
+  const { before, after } = marginBytes;
+  const copy = Buffer.allocUnsafeSlow(before + payload.length + after).subarray(before, -after);
+  copy.set(payload);
+  unusedMargins.add(copy);
+  return copy;
+}
+
+/** Returns the same bytes as `Entry.encode`, but copies a large payload at most once. */
 function encodeAlone(entry: IEntry): Uint8Array {
   if (!isLarge(entry)) {
     return encodeWithSharedWriter((writer) => encodeEntry(entry, writer), allocate);
@@ -40,15 +56,29 @@ function encodeAlone(entry: IEntry): Uint8Array {
 
   const { message, ...head } = entry;
   const { stream = 0, payload, ...rest } = message!;
+  const tail = Message.encode(rest).finish();
   const messageFields = [
     Message.encode({ stream }).finish(),
     protobufField(payloadField, [payload!]),
-    Message.encode(rest).finish(),
+    tail,
   ];
   return encodeFields(
     [Entry.encode(head).finish(), protobufField(messageField, messageFields)],
-    allocate,
+    (size) => takeMargins(payload!, size, tail.length) ?? allocate(size),
   );
+}
+
+/**
+ * Returns the `size` bytes around a payload that end `tailBytes` after it, if its margins have the
+ * space. Margins are used only once, because the first entry may still be read.
+ */
+function takeMargins(payload: Uint8Array, size: number, tailBytes: number): Buffer | undefined {
+  const headBytes = size - payload.length - tailBytes;
+  const fits = headBytes <= marginBytes.before && tailBytes <= marginBytes.after;
+  if (!fits || !unusedMargins.delete(payload)) {
+    return undefined;
+  }
+  return Buffer.from(payload.buffer, payload.byteOffset - headBytes, size);
 }
 
 /**

@@ -2,11 +2,13 @@ import type { FastifyInstance } from 'fastify';
 import { packedBatchType } from '../../../../proto/calls/packed-batch-media-types.ts';
 import type { ReceiptRun } from '../../../../proto/http/messages.ts';
 import { limits } from '../../../../proto/limits.ts';
+import { copyWithMargins, ownBufferBytes } from '../../../../proto/log/encode-entries.ts';
 import { BrokerError } from '../../../core/broker-error.ts';
 import { invalidField, payloadProblem } from '../../../router/input-checks.ts';
 import type { SendResult } from '../../../router/messages/message-types.ts';
 import type { Router } from '../../../router/router-interface.ts';
 import { startWhenAdmitted } from '../send-admission.ts';
+import { withCollectedBody } from './collect-body.ts';
 import { parseAnyJson, partBytesMax, readBody, takeStepPerTick, toParser } from './request-body.ts';
 
 /** An item of a packed batch before the schema has checked it. */
@@ -18,9 +20,8 @@ type Item = { payload?: unknown; readonly contentType?: unknown } | null;
  */
 export function acceptPackedBatches(app: FastifyInstance, router: Router): void {
   const parser = toParser(readPackedBatch);
-  const options = { parseAs: 'buffer' } as const;
 
-  app.addContentTypeParser<Buffer>(packedBatchType, options, (request, body, done) => {
+  const parseWhenAdmitted = withCollectedBody((request, body, done) => {
     const start = async () => {
       // The client has given up this try, and sends the batch again if it still wants to.
       if (request.socket.destroyed) {
@@ -33,6 +34,7 @@ export function acceptPackedBatches(app: FastifyInstance, router: Router): void 
     const wait = async () => startWhenAdmitted(router, user, () => body.length, start);
     wait().catch(done);
   });
+  app.addContentTypeParser(packedBatchType, parseWhenAdmitted);
 
   // Fastify closes the connection after any error of a parser. The retry would need a new one.
   app.addHook('onError', (request, reply, { code }, done) => {
@@ -44,8 +46,8 @@ export function acceptPackedBatches(app: FastifyInstance, router: Router): void 
 }
 
 /**
- * Parses a packed batch. Each list of sizes becomes a list of checked payloads, which share the
- * memory of the body. Returns a promise only for a body of more than `partBytesMax`.
+ * Parses a packed batch. Each list of sizes becomes a list of checked payloads. Small ones share
+ * the memory of the body. Returns a promise only for a body of more than `partBytesMax`.
  */
 export function readPackedBatch(body: Buffer): unknown {
   const headEnd = body.indexOf(10);
@@ -119,7 +121,8 @@ function cutPayloads(item: Item, body: Buffer, start: number, index: number): Bu
       throw wrongPayload(index, 'does not fit the body');
     }
     end += size;
-    return body.subarray(end - size, end);
+    const slice = body.subarray(end - size, end);
+    return size < ownBufferBytes ? slice : copyWithMargins(slice);
   });
 }
 

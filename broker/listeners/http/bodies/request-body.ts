@@ -5,6 +5,7 @@ import { getHeapStatistics } from 'node:v8';
 import AjvCompiler, { type BuildCompilerFromPool } from '@fastify/ajv-compiler';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { limits } from '../../../../proto/limits.ts';
+import { copyWithMargins, ownBufferBytes } from '../../../../proto/log/encode-entries.ts';
 import {
   type ByteRange,
   countParts,
@@ -16,6 +17,7 @@ import { BrokerError } from '../../../core/broker-error.ts';
 import type { MemoryBudget } from '../../../core/memory/memory-budget.ts';
 import { invalidField } from '../../../router/input-checks.ts';
 import type { PayerOf } from '../pipelined-requests.ts';
+import { type ParserDone, withCollectedBody } from './collect-body.ts';
 import { withExactProgress, withResultText } from './job-result-json.ts';
 
 /** Input up to this size counts in no budget while it arrives. */
@@ -181,8 +183,8 @@ function* readAroundPayloads(
     }
 
     // Copy, because a slice would keep the whole body in memory.
-    const payload = Buffer.allocUnsafe(span.end - span.start);
-    json.copy(payload, 0, span.start, span.end);
+    const slice = json.subarray(span.start, span.end);
+    const payload = slice.length < ownBufferBytes ? Buffer.from(slice) : copyWithMargins(slice);
     if (jsonProblem(payload, limits.jsonDepthMax) !== undefined) {
       throwSyntaxError(json);
     }
@@ -223,8 +225,6 @@ export function takeStepPerTick<T>(steps: Iterator<void, T>): T | Promise<T> {
   const step = steps.next();
   return step.done ? step.value : nextTurn().then(() => takeStepPerTick(steps));
 }
-
-type ParserDone = (error: Error | null, value?: unknown) => void;
 
 /** Turns `parse` into a body parser for Fastify. It may return a promise. */
 export function toParser(parse: (body: Buffer) => unknown) {
@@ -272,7 +272,9 @@ export function parseJsonBodies(app: FastifyInstance): void {
  * this scope.
  */
 export function keepPayloadText(app: FastifyInstance): void {
-  parseOnlyJson(app, parseSendBody);
+  app.removeAllContentTypeParsers();
+  const parser = toParser((body) => readBody(body, parseSendBody));
+  app.addContentTypeParser('application/json', withCollectedBody(parser));
 }
 
 /**

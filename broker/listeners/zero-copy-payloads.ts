@@ -1,4 +1,6 @@
-/** From this size on, it pays to avoid copies of a payload. */
+import { ownBufferBytes } from '../../proto/log/encode-entries.ts';
+
+/** From this size on, it pays to avoid copies of a payload that is converted for a client. */
 export const largePayloadBytes = 256 * 1024;
 
 /**
@@ -6,7 +8,7 @@ export const largePayloadBytes = 256 * 1024;
  * rest in memory.
  */
 const isShared = ({ length, buffer }: Uint8Array): boolean =>
-  length >= largePayloadBytes && 2 * length > buffer.byteLength;
+  length >= ownBufferBytes && 2 * length > buffer.byteLength;
 
 /**
  * Joins the parts of a response, but leaves large payloads as they are. The first and last piece

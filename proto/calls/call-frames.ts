@@ -125,6 +125,16 @@ export function encodeCallFrame(
   return maskFrame(frame, start);
 }
 
+/** Builds the start of a node's `part` frame. Its body of `bodyBytes` follows without a copy. */
+export function encodePartStart(id: number, bodyBytes: number): Buffer {
+  const frame = allocateFrame('node', opcodes.binary, fixedBytes, bodyBytes);
+  const start = frame.length - fixedBytes;
+  frame.fill(0, start);
+  frame[start] = frameKinds.part;
+  frame.writeUInt32BE(id, start + 1);
+  return frame;
+}
+
 /**
  * Reads the payload of a WebSocket message. The body shares its memory.
  * @throws FrameError

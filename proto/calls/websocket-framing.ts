@@ -69,10 +69,16 @@ function lengthBytesOf(lengthCode: number): number {
 
 /**
  * Allocates a WebSocket frame and writes its header. The caller fills the last `length` bytes, and
- * calls `maskFrame`.
+ * calls `maskFrame`. The frame goes on for `laterBytes`, which the caller writes after this buffer.
  */
-export function allocateFrame(sender: FrameSender, opcode: number, length: number): Buffer {
-  const lengthCode = lengthCodeOf(length);
+export function allocateFrame(
+  sender: FrameSender,
+  opcode: number,
+  length: number,
+  laterBytes = 0,
+): Buffer {
+  const payloadBytes = length + laterBytes;
+  const lengthCode = lengthCodeOf(payloadBytes);
   const lengthBytes = lengthBytesOf(lengthCode);
   const isMasked = sender === 'client';
   const frame = Buffer.allocUnsafe(2 + lengthBytes + (isMasked ? 4 : 0) + length);
@@ -80,10 +86,10 @@ export function allocateFrame(sender: FrameSender, opcode: number, length: numbe
   frame[0] = finalBit | opcode;
   frame[1] = (isMasked ? maskBit : 0) | lengthCode;
   if (lengthBytes === 2) {
-    frame.writeUInt16BE(length, 2);
+    frame.writeUInt16BE(payloadBytes, 2);
   }
   if (lengthBytes === 8) {
-    frame.writeBigUInt64BE(BigInt(length), 2);
+    frame.writeBigUInt64BE(BigInt(payloadBytes), 2);
   }
   return frame;
 }

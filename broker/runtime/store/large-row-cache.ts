@@ -1,7 +1,9 @@
+import { ownBufferBytes } from '../../../proto/log/encode-entries.ts';
 import type { ReadRow } from '../../core/dispatch/decode-picked-messages.ts';
 
-export const largeRowBytes = 256 * 1024;
-const rowsMax = 8;
+export const largeRowBytes = ownBufferBytes;
+/** The cache covers the messages that are usually on their way from a send to a consumer. */
+const rowsMax = 64;
 
 interface LargeRow {
   readonly partition: number;
@@ -12,8 +14,8 @@ interface LargeRow {
 }
 
 /**
- * The latest large entries that were read from the store. Their readers share one copy for as long
- * as any keeps it.
+ * The latest large entries that were appended, or read from the store. Their readers share one copy
+ * until the garbage collector takes it, so the cache keeps no memory in use.
  */
 export class LargeRowCache {
   #rows: LargeRow[] = [];

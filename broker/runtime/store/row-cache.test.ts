@@ -126,6 +126,26 @@ test('readers share one copy of a large cached entry', () => {
   assert.is(cache.get(1, 0)!.buffer, cache.get(1, 0)!.buffer);
 });
 
+test('readers get a large new entry without a copy, unless it would pin other entries', () => {
+  const cache = new RowCache(1_000_000);
+  const alone = entry(1, 40_000);
+  const amongOthers = entry(2, 200_000).subarray(0, 40_000);
+  cache.add(1, 0, [entry(0), alone, amongOthers]);
+
+  assert.ok(cache.get(1, 1)!.buffer === alone.buffer);
+  assert.ok(cache.get(1, 2)!.buffer !== amongOthers.buffer);
+  assert.is(cache.get(1, 2)![0], 2);
+});
+
+test('a large entry that replaces a truncated one is read in its place', () => {
+  const cache = new RowCache(1_000_000);
+  const truncated = entry(1, 40_000);
+  cache.add(1, 0, [truncated]);
+  cache.removeFrom(1, 0);
+  cache.add(1, 0, [entry(2, 40_000)]);
+  assert.is(cache.get(1, 0)![0], 2);
+});
+
 test('readers share a large entry that was read from the store, until a truncation removes it', () => {
   const cache = new RowCache(1_000);
   const bytes = Buffer.alloc(300_000, 1).subarray(5);

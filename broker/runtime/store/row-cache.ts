@@ -38,6 +38,10 @@ export class RowCache {
 
   add(partition: number, baseOffset: number, entries: readonly Uint8Array[]): void {
     const entryBytes = sumOf(entries, ({ length }) => length);
+    if (entryBytes >= largeRowBytes) {
+      this.#shareLarge(partition, baseOffset, entries);
+    }
+
     const bytes = cachedBytes(entryBytes, entries.length);
     // No batch may displace most others. A third of the default size fits the largest message.
     if (bytes > this.#ring.length / 3) {
@@ -52,7 +56,7 @@ export class RowCache {
     this.#positions.set(partition, positions);
   }
 
-  /** Returns a copy of an entry. The readers of a large entry share one copy. */
+  /** Returns a copy of an entry. The readers of a large entry share it, and must not change it. */
   get(partition: number, offset: number): Uint8Array | undefined {
     const inRing = this.#find(partition, offset);
     if (inRing !== undefined && inRing.length < largeRowBytes) {
@@ -80,6 +84,15 @@ export class RowCache {
     // entries.
     const positions = this.#positions.get(partition) ?? [];
     positions.length = this.#countBefore(positions, from);
+  }
+
+  /** Lets readers use the large entries themselves, except those that would pin other entries. */
+  #shareLarge(partition: number, baseOffset: number, entries: readonly Uint8Array[]): void {
+    for (const [index, bytes] of entries.entries()) {
+      if (bytes.length >= largeRowBytes && 2 * bytes.length > bytes.buffer.byteLength) {
+        this.large.add(partition, [{ offset: baseOffset + index, bytes }]);
+      }
+    }
   }
 
   /** Takes the space for a batch, in one piece, and returns its position. */

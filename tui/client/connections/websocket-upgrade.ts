@@ -10,9 +10,9 @@ const stallMs = 60_000;
 const responseBytesMax = 16_384;
 /**
  * All sockets read into this buffer, which saves an allocation for each read. No reader keeps a
- * part of it.
+ * part of it. A frame that lies across the end of a read is copied, so the buffer holds many parts.
  */
-const readBuffer = Buffer.allocUnsafe(65_536);
+const readBuffer = Buffer.allocUnsafe(32 * callSocket.partBytes);
 
 /**
  * Opens a WebSocket at `url`. `connectors` are those of the REST connections, so certificates get

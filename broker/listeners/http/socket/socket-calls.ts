@@ -3,6 +3,7 @@ import {
   type DecodedCallFrame,
   decodeCallFrame,
   encodeCallFrame,
+  encodePartStart,
   type FrameHead,
   frameKinds,
 } from '../../../../proto/calls/call-frames.ts';
@@ -329,23 +330,15 @@ export class SocketCalls {
     });
   }
 
-  /**
-   * Writes bytes of a response as parts. Full parts are not copied: they all have the same header.
-   */
+  /** Writes bytes of a response as parts, without copying them. */
   #writeParts(id: number, bytes: Uint8Array): void {
     const { partBytes } = callSocket;
-    let header: Buffer | undefined;
+    const fullStart = encodePartStart(id, partBytes);
     for (let at = 0; at < bytes.length; at += partBytes) {
       const part = bytes.subarray(at, at + partBytes);
-      if (header !== undefined && part.length === partBytes) {
-        this.#webSocket.write(header);
-        this.#webSocket.write(part);
-        continue;
-      }
-
-      const frame = encodeCallFrame('node', frameKinds.part, id, '', part);
-      header = frame.subarray(0, -part.length);
-      this.#webSocket.write(frame);
+      const isFull = part.length === partBytes;
+      this.#webSocket.write(isFull ? fullStart : encodePartStart(id, part.length));
+      this.#webSocket.write(part);
     }
   }
 

@@ -1,5 +1,11 @@
 // How a lane adapts its requests to the responses that it gets.
 //
+// Floods. A node handles a request in one tick and writes it in one transaction, and the sends of
+// other clients wait for both. So a flood of small messages is split into requests that fit the
+// socket, and its rest waits here. That limits the bytes per round trip, which would slow down a
+// flood to a distant or busy node. So while responses stay long, a flood has two large requests.
+// Those take long by themselves, so the lane tries small ones again from time to time.
+//
 // Slow responses. With a slow disk or a distant node, a few messages get a request beside the open
 // ones, instead of waiting for their responses. Behind a stalled request that would do harm: only
 // waiting messages can move to another lane, or be cancelled for sure.
@@ -19,8 +25,8 @@ import type { InflightRequest } from './inflight-request.ts';
 import { countThatFits, msLeft, type PendingMessage } from './pending-message.ts';
 
 /**
- * The open requests under a flood. While the node stores one, the client prepares the next. More
- * only make batches smaller.
+ * The open requests of a flood that is not split. While the node stores one, the client prepares
+ * the next. More only make batches smaller.
  */
 const openMax = 2;
 /**
@@ -28,6 +34,13 @@ const openMax = 2;
  * cost.
  */
 const sharedBatchMin = { messages: 64, bytes: 128 * 1024 };
+/** A flood is split only if it fills more than `requests` requests of at least `messages`. */
+const splitMin = { requests: 2 * openMax, messages: 16 };
+/**
+ * A flood is not split after `inRow` responses in a row have taken more than `ms`. The count begins
+ * again at `retryAt`.
+ */
+const longResponses = { ms: 25, inRow: 32, retryAt: 256 };
 /**
  * Responses that take longer count as slow. Further requests then follow each other at this
  * distance.
@@ -47,6 +60,7 @@ export class LaneThrottle {
   /** The time that the last request took, of those that succeeded at once. */
   #latencyMs = 0;
   #fastestMs = Number.POSITIVE_INFINITY;
+  #longInRow = 0;
   /** The size of the only open request, while the lane recovers from a late response. */
   #bytesMax: number | undefined;
   /** Whether messages have been waiting ever since a request ran out of time. */
@@ -67,6 +81,7 @@ export class LaneThrottle {
   ended({ openedAt, isSmooth }: InflightRequest): void {
     const tookMs = performance.now() - openedAt;
     this.#bytesMax = tookMs > lateMs ? limits.socketMessageBytesMax : doubled(this.#bytesMax);
+    this.#longInRow = tookMs > longResponses.ms ? (this.#longInRow + 1) % longResponses.retryAt : 0;
 
     if (isSmooth) {
       this.#latencyMs = tookMs;
@@ -90,6 +105,9 @@ export class LaneThrottle {
     if (this.#bytesMax !== undefined) {
       return false;
     }
+    if (this.#splitSize(open, waiting) !== undefined) {
+      return true;
+    }
     if (isWorthSharing(waiting, waiting.length)) {
       return open.length < openMax;
     }
@@ -102,11 +120,31 @@ export class LaneThrottle {
       return countThatFits(waiting, this.#bytesMax);
     }
 
+    const splitSize = this.#splitSize(open, waiting);
+    if (splitSize !== undefined) {
+      return splitSize;
+    }
+
     // A program that waits for its sends has no further messages. So they are spread over the free
     // requests.
     const freeRequests = Math.max(1, openMax - open.length);
     const share = waiting.length / freeRequests;
     return isWorthSharing(waiting, share) ? share : waiting.length;
+  }
+
+  /** The number of messages in the next request of a flood. Undefined if it is not split. */
+  #splitSize(
+    open: readonly InflightRequest[],
+    waiting: readonly PendingMessage[],
+  ): number | undefined {
+    if (waiting.length <= splitMin.messages || this.#longInRow >= longResponses.inRow) {
+      return undefined;
+    }
+
+    const size = countThatFits(waiting, limits.socketMessageBytesMax);
+    const unconfirmed = waiting.length + sumOf(open, ({ items }) => items.length);
+    const isFlood = size < waiting.length && unconfirmed > splitMin.requests * size;
+    return isFlood && size >= splitMin.messages ? size : undefined;
   }
 
   #isSmallOneDue(open: readonly InflightRequest[]): boolean {

@@ -87,14 +87,18 @@ export function batchSize(waiting: readonly PendingMessage[], max: number): numb
   return size;
 }
 
-/** The space for the heads of a socket's frame and of its batch, and for each message's numbers. */
-const headBytes = { frame: 4_096, message: 64 };
+/**
+ * The space for the heads of a socket's frame and of its batch, for the numbers of a run of
+ * messages with the same fields, and for each message's size.
+ */
+const headBytes = { frame: 4_096, run: 64, message: 8 };
 
 /** The number of waiting messages that fit into a request of `bytesMax`, but at least one. */
 export function countThatFits(waiting: readonly PendingMessage[], bytesMax: number): number {
   let left = bytesMax - headBytes.frame;
   for (const [index, { fields, size }] of waiting.entries()) {
-    left -= utf8Length(fields) + size + headBytes.message;
+    const beginsRun = index === 0 || fields !== waiting[index - 1]!.fields;
+    left -= size + headBytes.message + (beginsRun ? utf8Length(fields) + headBytes.run : 0);
     if (left < 0) {
       return Math.max(1, index);
     }

@@ -517,7 +517,7 @@ async function requestAfter(
 test('after a late response a batch fits the socket, and it grows again with quick ones', () =>
   withClock(async (pass) => {
     const fitsAfter = async (...delays: number[]) => {
-      const { call } = await requestAfter(pass, delays, '€'.repeat(300));
+      const { call } = await requestAfter(pass, delays, '€'.repeat(3_000));
       return Buffer.byteLength(textOf(call.body)) <= callSocket.messageBytesMax;
     };
     assert.not(await fitsAfter(0));

@@ -6,10 +6,10 @@
 // has stored, and confirms a repetition without storing it.
 //
 // The simple way to keep the order is one request at a time. But then the node idles while the
-// client prepares a batch, and the client idles while the node syncs. So two full requests may be
-// open. And with a slow disk or a distant node, each send would first wait for the response to the
-// one before. So while responses are slow, a further request opens every few milliseconds, up to
-// the node's limit (`lane-throttle.ts`). If one overtakes another, the leader holds it back
+// client prepares a batch, and the client idles while the node syncs. So several full requests may
+// be open. And with a slow disk or a distant node, each send would first wait for the response to
+// the one before. So while responses are slow, a further request opens every few milliseconds, up
+// to the node's limit (`lane-throttle.ts`). If one overtakes another, the leader holds it back
 // (`reorder-buffer.ts`). After a failure, the requests are repeated one at a time, oldest first.
 // Behind a proxy that refuses packed batches, a lane sends JSON, one request at a time.
 //

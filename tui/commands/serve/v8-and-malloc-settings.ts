@@ -32,6 +32,9 @@ const v8Flags = [
   // A request runs hundreds of functions once each, so they would stay slow for a long time.
   '--minimum-invocations-after-ic-update=100',
   '--invocation-count-for-turbofan=1000',
+  // A full collection would free the hidden classes of short-lived objects, and with them the
+  // optimized code that handles messages.
+  '--retain-maps-for-n-gc=1000',
 ];
 
 /** The GNU C library would keep free memory for each thread. */

@@ -17,7 +17,6 @@ import { reportConditions, reportResult } from './harness/report.ts';
 import { idle } from './idle.bench.ts';
 import { incidents } from './incidents.bench.ts';
 import { interfaces } from './interfaces.bench.ts';
-import { lightLoad } from './light-load.bench.ts';
 import { atTheLimits, clusterAtTheLimits } from './limits.bench.ts';
 import { matches } from './matches.bench.ts';
 import { fleet, mqtt } from './mqtt.bench.ts';
@@ -66,7 +65,6 @@ const clusterBenchmarks: readonly Benchmark[] = [
   clusterPeers,
   clusterSteady,
   clusterTopics,
-  lightLoad,
   clusterAtTheLimits,
 ];
 

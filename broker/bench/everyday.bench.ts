@@ -1,17 +1,19 @@
 // The work that most users have, in short alternating rounds beside RabbitMQ.
+import { setTimeout as sleep } from 'node:timers/promises';
 import { clusterSettings, queue, startBroker, withBenchZooKeeper } from './bench-broker.ts';
 import { besideDiagnosis } from './everyday/beside-diagnosis.ts';
 import type { Case, Metric, Side } from './everyday/case.ts';
 import { clusterCases, clusterSize } from './everyday/cluster-cases.ts';
 import { singleNodeCases } from './everyday/single-node-cases.ts';
 import type { Benchmark, BenchResult, Scale } from './harness/benchmark.ts';
-import { median } from './harness/measure.ts';
+import { Latency, median } from './harness/measure.ts';
 import { short, whole } from './harness/report.ts';
 import { keepSending } from './harness/traffic.ts';
 import { loadStarter, nameOfCheckout } from './rivals/chasqui.ts';
 import { findProgram } from './rivals/rival.ts';
 import { chasqui, connectTo, rabbitMq } from './steady/contenders.ts';
-import { payload, withWorker } from './steady/load.ts';
+import { payload, sendAtRate, withWorker } from './steady/load.ts';
+import { usualRate } from './steady/rate-rows.ts';
 import { type Entrant, singleNodes } from './steady.bench.ts';
 
 const rival = 'RabbitMQ';
@@ -99,14 +101,13 @@ async function compare(
   return { names: sides.map(({ name }) => name), lines, durability: sides[0]!.durability! };
 }
 
-/** Does enough jobs to compile the code. Chasqui gets more, so that its history is full. */
-async function warmUp({ address, calls }: Side, scale: Scale): Promise<void> {
-  const messages = scale.warmUp * (address.client === 'chasqui' ? 1.4 : 0.2);
-  const batched = { inFlight: 100, messages };
-  const single = { inFlight: 2, messages: messages / 10 };
-  for (const plan of [batched, single]) {
-    await withWorker(calls, (send) => keepSending(() => send(payload), plan));
-  }
+/** Does enough jobs to fill Chasqui's history, and to compile the code for each kind of traffic. */
+async function warmUp({ calls }: Side, { warmUp, seconds }: Scale): Promise<void> {
+  await withWorker(calls, async (send) => {
+    await keepSending(() => send(payload), { inFlight: 100, messages: 1.4 * warmUp });
+    await keepSending(() => send(payload), { inFlight: 2, seconds });
+    await sendAtRate(send, usualRate, sleep(2_000 * seconds), new Latency());
+  });
 }
 
 /** Formats the metric with the index `at`: the brokers' values, their ratios and the goal. */

@@ -20,13 +20,13 @@ import {
 } from './sqlite-connection.ts';
 import { DiskReserve } from './sqlite-disk-reserve.ts';
 import { unpackResult } from './sqlite-packed-result.ts';
+import { ReaderPool } from './sqlite-reader-pool.ts';
 import { shrinkStepMs } from './sqlite-session.ts';
 import { type ReaderThread, SqliteThread, type WriterThread } from './sqlite-thread.ts';
 import { WalCopier } from './wal-copier.ts';
 
-const readerCount = 2;
 /**
- * The writer thread serves this many reads itself. A store with little work so saves the readers'
+ * The writer thread serves this many reads itself. A store with little work so saves a reader's
  * 20 MB of memory.
  */
 const readsOnWriterMax = 200;
@@ -65,7 +65,7 @@ const remainsMsDefault = 300_000;
 let idleThreads: { readonly writer: WriterThread; readonly readers: ReaderThread[] } | undefined;
 
 /**
- * Runs a store on SQLite, with one writer thread and, once it is busy, several reader threads.
+ * Runs a store on SQLite, with one writer thread and, once it is busy, one or two readers.
  * SQLite blocks its caller, so none of it runs in the main thread.
  */
 export class SqliteDialect implements Dialect {
@@ -79,15 +79,13 @@ export class SqliteDialect implements Dialect {
    */
   #file: number | undefined;
   #writer: WriterThread | undefined;
-  /** The reader threads that have opened the store. */
-  #readers: ReaderThread[] = [];
-  #startingReaders: Promise<unknown> | undefined;
+  #readers: ReaderPool;
   #reads = 0;
   #durability: StorageStats['durability'] = {};
   #fullSeen = 0;
   readonly #walCopier = new WalCopier({
     writer: () => this.#openWriter(),
-    reader: () => this.#startReaders().then(() => this.#idlestReader()),
+    reader: () => this.#readers.startFirst().then(() => this.#idlestReader()),
     syncDatabase: () => promisify(fdatasync)(this.#file!),
     onError: (error) => this.#failUnlessFull(fromSqliteError(error, this.#path)),
   });
@@ -110,6 +108,7 @@ export class SqliteDialect implements Dialect {
   constructor(path: string, remainsMs = remainsMsDefault) {
     this.#path = resolve(path);
     this.#remainsMs = remainsMs;
+    this.#readers = new ReaderPool(this.#path);
   }
 
   async waitForLock(onWaiting: (reason: string) => void, signal: AbortSignal): Promise<void> {
@@ -128,17 +127,16 @@ export class SqliteDialect implements Dialect {
     // The last process may have stopped before it cleared them.
     this.#clearAt = performance.now() + this.#remainsMs;
     this.#writer = idleThreads?.writer ?? new SqliteThread('writer');
-    this.#readers = idleThreads?.readers ?? [];
-    this.#startingReaders = undefined;
+    this.#readers = new ReaderPool(this.#path, idleThreads?.readers);
     this.#reads = 0;
     idleThreads = undefined;
-    for (const { worker } of [this.#writer, ...this.#readers]) {
+    for (const { worker } of [this.#writer, ...this.#readers.threads]) {
       worker.ref();
     }
     try {
       await this.#writer.call('open', [this.#path, this.appendBuffer]);
       this.#file = openSync(this.#path, 'r+');
-      await Promise.all(this.#readers.map((reader) => reader.call('open', [this.#path])));
+      await Promise.all(this.#readers.threads.map((reader) => reader.call('open', [this.#path])));
       this.#durability = await this.#writer.call('durability', []);
       return await this.#writer.call('identity', []);
     } catch (error) {
@@ -151,11 +149,11 @@ export class SqliteDialect implements Dialect {
     this.#isClosing = true;
     await this.#releasing;
     await this.#walCopier.running;
-    await this.#startingReaders;
+    await this.#readers.started();
     // Close the writer last: it holds the lock, and the last connection copies the log into the
     // database.
     const closed = await Promise.allSettled(
-      this.#readers.map((reader): unknown => reader.call('close', [])),
+      this.#readers.threads.map((reader): unknown => reader.call('close', [])),
     );
     closed.push(...(await Promise.allSettled([this.#writer?.call('close', [])])));
     if (this.#file !== undefined) {
@@ -163,11 +161,11 @@ export class SqliteDialect implements Dialect {
     }
     this.#file = undefined;
     const writer = this.#writer;
-    const readers = this.#readers;
+    const readers = this.#readers.threads;
     if (writer === undefined) {
       return;
     }
-    this.#readers = [];
+    this.#readers = new ReaderPool(this.#path);
     this.#writer = undefined;
     const threads = [writer, ...readers];
     const isClean =
@@ -214,7 +212,7 @@ export class SqliteDialect implements Dialect {
 
   async read(operation: ReadOperation): Promise<ReadResult> {
     if (++this.#reads > readsOnWriterMax) {
-      this.#startReaders();
+      void this.#readers.startFirst();
     }
     const result = await this.#idlestReader().call('read', [operation]);
     return unpackResult(operation.kind, result);
@@ -316,7 +314,7 @@ export class SqliteDialect implements Dialect {
 
   async #emptyLog(): Promise<void> {
     // A reader copies most of the log, so that writes wait only for the rest.
-    if (this.#readers.length > 0) {
+    if (this.#readers.threads.length > 0) {
       await this.#walCopier.copyOnce();
     }
     const isEmpty = await this.#openWriter().call('giveUpLog', []);
@@ -346,32 +344,9 @@ export class SqliteDialect implements Dialect {
     return this.#writer;
   }
 
-  /**
-   * Starts the missing reader threads, once. If one cannot open the store, the other threads do its
-   * work.
-   */
-  #startReaders(): Promise<unknown> {
-    const start = async () => {
-      const reader: ReaderThread = new SqliteThread('reader');
-      await reader.call('open', [this.#path]).then(
-        () => this.#readers.push(reader),
-        () => reader.worker.terminate(),
-      );
-    };
-    this.#startingReaders ??= Promise.allSettled(
-      Array.from({ length: readerCount - this.#readers.length }, start),
-    );
-    return this.#startingReaders;
-  }
-
   #idlestReader(): ReaderThread {
     const writer = this.#openWriter();
-    if (this.#readers.length === 0) {
-      return writer;
-    }
-    return this.#readers.reduce((idlest, reader) =>
-      reader.waiting < idlest.waiting ? reader : idlest,
-    );
+    return this.#readers.idlest() ?? writer;
   }
 }
 

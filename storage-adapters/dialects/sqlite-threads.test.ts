@@ -1,8 +1,11 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { withTemporaryDirectory } from '../../broker/test/rig/temporary-directory.ts';
+import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { plainRows, sampleBatch, sampleRows, unlimited } from '../conformance/sample-rows.ts';
 import { openStorage } from '../open-storage.ts';
+import { withStore } from '../test/with-store.ts';
+import { ReaderPool } from './sqlite-reader-pool.ts';
 
 test('concurrent appends keep their bytes, and reads see them before and after the reader threads start', () =>
   withTemporaryDirectory(async (directory) => {
@@ -21,5 +24,29 @@ test('concurrent appends keep their bytes, and reads see them before and after t
       await store.close();
     }
   }));
+
+test('a store has one reader thread, and starts a second one when that is overloaded', () =>
+  withTemporaryDirectory((directory) =>
+    withStore(`sqlite:${directory}/store.db`, async () => {
+      const pool = new ReaderPool(`${directory}/store.db`);
+      try {
+        await pool.startFirst();
+        pool.idlest();
+        await pool.started();
+        assert.is(pool.threads.length, 1);
+
+        // A long queue of calls keeps the thread busy, however late this thread gets a core.
+        const isOverloaded = async () => {
+          const calls = Array.from({ length: 5_000 }, () => pool.idlest()!.call('space', []));
+          await Promise.all(calls);
+          return pool.threads.length === 2;
+        };
+        await waitUntil('the second reader has started', isOverloaded, { everyMs: 0 });
+      } finally {
+        await pool.started();
+        await Promise.all(pool.threads.map(({ worker }) => worker.terminate()));
+      }
+    }),
+  ));
 
 test.run();

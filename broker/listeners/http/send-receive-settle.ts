@@ -181,7 +181,7 @@ function releaser(
 }
 
 export async function settle(edge: RouteContext, call: SettleCall): Promise<CallResult> {
-  const request = { ...checkSettle(call.body), mayWait: call.mayWait === true };
+  const request = { ...checkSettle(call.body), ...(call.mayWait && { mayWait: true }) };
   const { uncounted } = call.identity;
   if (uncounted) {
     countUnlessHeartbeat(uncounted, request);

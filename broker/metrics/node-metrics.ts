@@ -72,8 +72,6 @@ interface ExaminerStats {
   queueTrouble(listed: readonly QueueStats[], caller: QueueMetricsQuery['caller']): TroubleStats[];
 }
 
-const delayResolutionMs = 20;
-
 /** The Prometheus metrics of one node, as `metric-table.ts` declares them. */
 export class NodeMetrics {
   readonly mqtt = new MqttCounts();
@@ -96,8 +94,8 @@ export class NodeMetrics {
   readonly #stats: () => NodeStats;
   readonly #queues: (query: QueueMetricsQuery) => Promise<readonly QueueStats[]>;
   /**
-   * Measures the event loop's delay. It starts with the first scrape, because measuring keeps
-   * waking an idle process.
+   * Measures the event loop's delay, from the first scrape on. It samples each iteration of the
+   * loop, because a timer would keep waking an idle process.
    */
   #delay: ReturnType<typeof monitorEventLoopDelay> | undefined;
 
@@ -251,14 +249,14 @@ export class NodeMetrics {
     setTotal(metrics.process_cpu_seconds_total, (user + system) / 1e6);
     metrics.process_start_time_seconds.set(performance.timeOrigin / 1000);
     if (this.#delay === undefined) {
-      this.#delay = monitorEventLoopDelay({ resolution: delayResolutionMs });
+      this.#delay = monitorEventLoopDelay({ samplePerIteration: true });
       this.#delay.enable();
       return;
     }
     for (const quantile of [0.5, 0.99, 1]) {
-      const late = this.#delay.percentile(quantile * 100) / 1e9 - delayResolutionMs / 1000;
+      const seconds = this.#delay.percentile(quantile * 100) / 1e9;
       if (this.#delay.count > 0) {
-        metrics.chasqui_event_loop_delay_seconds.set({ quantile }, Math.max(0, late));
+        metrics.chasqui_event_loop_delay_seconds.set({ quantile }, seconds);
       }
     }
     this.#delay.reset();

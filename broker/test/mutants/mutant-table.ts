@@ -1,5 +1,6 @@
 import { catchUpMutants } from './catch-up-mutants.ts';
 import { clockMutants } from './clock-mutants.ts';
+import { deferredAckMutants } from './deferred-ack-mutants.ts';
 import { deletionMutants } from './deletion-mutants.ts';
 import { diagnosisMutants } from './diagnosis-mutants.ts';
 import { featureMutants } from './feature-mutants.ts';
@@ -299,6 +300,7 @@ export const mutants: readonly Mutant[] = [
   ...keyRateMutants,
   ...filterMutants,
   ...clockMutants,
+  ...deferredAckMutants,
   ...deletionMutants,
   ...replacementMutants,
   ...resultMutants,

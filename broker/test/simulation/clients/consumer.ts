@@ -43,6 +43,7 @@ export class Consumer implements Participant {
   readonly #old: string[] = [];
   /** The result to ack with, by lease. */
   readonly #results = new Map<string, string | undefined>();
+  #ackRequests = 0;
 
   constructor(name: string, world: World, kind: GroupKind, random: Random, habits: ConsumerHabits) {
     this.name = name;
@@ -226,12 +227,16 @@ export class Consumer implements Participant {
     for (const lease of release) {
       ledger.settleAsked(lease, 'release');
     }
+    // Every other request of plain acks is like a worker's, and may wait for the next commit.
+    const mayWait = ack.length === asked.length && ++this.#ackRequests % 2 === 0;
     await attempt(
       this.#world,
       `${this.name} settles ${asked.length} of ${queue}`,
       [this.#kind.missing],
       async (router) => {
-        const results = await this.#kind.calls(router).settle(actor, queue, request);
+        const results = await this.#kind
+          .calls(router)
+          .settle(actor, queue, { ...request, mayWait });
         if (results.length !== asked.length) {
           ledger.report('unexpected error', `${asked.length} leases, ${results.length} results`);
         }

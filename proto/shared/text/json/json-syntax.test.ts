@@ -35,6 +35,16 @@ test('a text with any byte at any position, or cut off there, gets the verdict o
   }
 });
 
+test('a long string with a special byte at any position gets the verdict of JSON.parse', () => {
+  const valid = Buffer.from(`"${'né'.repeat(70)}"`);
+  for (let at = 0; at <= valid.length; at++) {
+    assertAgreesWithParse(valid.subarray(0, at));
+    for (const inserted of ['"', '\\', '\\"', '\0', '\x1f', ' ']) {
+      assertAgreesWithParse(Buffer.from([...valid].toSpliced(at, 0, ...Buffer.from(inserted))));
+    }
+  }
+});
+
 test('random JSON, whole or damaged, gets the verdict of JSON.parse', () =>
   fc.assert(
     fc.property(

@@ -85,13 +85,7 @@ export function jsonProblem(json: Uint8Array, depthMax: number): 'syntax' | 'dep
 
 function afterString(json: Uint8Array, view: DataView, start: number): number {
   for (let at = start + 1; ;) {
-    for (; at <= json.length - 4; at += 4) {
-      const special = specialBytesOf(view.getInt32(at, true));
-      if (special !== 0) {
-        at += (31 - Math.clz32(special & -special)) >> 3;
-        break;
-      }
-    }
+    at = afterPlainBytes(view, at, json.length - 4);
 
     const byte = byteAt(json, at);
     if (byte === quote) {
@@ -105,13 +99,27 @@ function afterString(json: Uint8Array, view: DataView, start: number): number {
 }
 
 /**
+ * Finds the next special byte, in groups of four that begin up to `last`. Inside `afterString`, V8
+ * would compile this loop to code that is half as fast.
+ */
+function afterPlainBytes(view: DataView, start: number, last: number): number {
+  let at = start;
+  for (; at <= last; at += 4) {
+    const special = specialBytesOf(view.getInt32(at, true));
+    if (special !== 0) {
+      return at + ((31 - Math.clz32(special & -special)) >> 3);
+    }
+  }
+  return at;
+}
+
+/**
  * Tests four bytes at once for a quote, a backslash or a control character. The result's lowest bit
- * lies in the first such byte: only there does a subtraction begin to wrap around zero.
+ * lies in the first such byte: only there does a subtraction begin to wrap around zero. Flipping
+ * the second bit swaps the quote with the space, which puts it right after the control characters.
  */
 const specialBytesOf = (four: number): number =>
-  ((four - 0x20202020) | ((four ^ 0x22222222) - 0x01010101) | ((four ^ 0x5c5c5c5c) - 0x01010101)) &
-  ~four &
-  0x80808080;
+  (((four ^ 0x02020202) - 0x21212121) | ((four ^ 0x5c5c5c5c) - 0x01010101)) & ~four & 0x80808080;
 
 /** The length of each escape, by the byte after its backslash. 0 if there is no such escape. */
 const escapeLengths = Uint8Array.from({ length: 256 }, (_, byte) => {

@@ -3,15 +3,20 @@ import type { ReadKind, ReadResult } from '../queries/read-operation.ts';
 import type { LogRow } from '../storage-adapter.ts';
 
 /**
- * Log rows as two buffers for transfer between threads. One object per row would be far slower to
+ * Log rows as a few buffers for transfer between threads. One object per row would be far slower to
  * receive.
  */
 interface PackedRows {
   /** Five numbers per row: offset, leader epoch, stream, crc, length. */
   readonly numbers: Float64Array<ArrayBuffer>;
-  /** The bytes of all rows, concatenated. */
+  /** The bytes of the small rows, concatenated. */
   readonly bytes: Uint8Array<ArrayBuffer>;
+  /** The bytes of the large rows, by their index. Each keeps the buffer that SQLite has filled. */
+  readonly large: ReadonlyMap<number, Uint8Array>;
 }
+
+/** From this size on, transferring a row's own buffer costs less than copying the row. */
+const largeRowBytes = 32 * 1024;
 
 type StreamOffset = ReadResult<'streams'>[number];
 
@@ -52,41 +57,51 @@ export function transferablesOf(value: unknown): ArrayBuffer[] {
   if (value instanceof Float64Array) {
     return [value.buffer as ArrayBuffer];
   }
-  const { numbers, bytes } = (value ?? {}) as Partial<PackedRows>;
-  return numbers && bytes ? [numbers.buffer, bytes.buffer] : [];
+  const { numbers, bytes, large } = (value ?? {}) as Partial<PackedRows>;
+  const views = numbers && bytes && large ? [numbers, bytes, ...large.values()] : [];
+  return views.map(({ buffer }) => buffer as ArrayBuffer);
 }
 
 const numbersPerRow = 5;
 
+const isLarge = ({ bytes }: LogRow): boolean =>
+  bytes.length >= largeRowBytes && bytes.length === bytes.buffer.byteLength;
+
 function packRows(rows: readonly LogRow[]): PackedRows {
   const numbers = new Float64Array(rows.length * numbersPerRow);
-  const bytes = new Uint8Array(sumOf(rows, (row) => row.bytes.length));
+  const bytes = new Uint8Array(sumOf(rows, (row) => (isLarge(row) ? 0 : row.bytes.length)));
+  const large = new Map<number, Uint8Array>();
   let at = 0;
   let end = 0;
-  for (const row of rows) {
+  for (const [index, row] of rows.entries()) {
     numbers[at++] = row.offset;
     numbers[at++] = row.leaderEpoch;
     numbers[at++] = row.stream;
     numbers[at++] = row.crc;
     numbers[at++] = row.bytes.length;
-    bytes.set(row.bytes, end);
-    end += row.bytes.length;
+    if (isLarge(row)) {
+      large.set(index, row.bytes);
+    } else {
+      bytes.set(row.bytes, end);
+      end += row.bytes.length;
+    }
   }
-  return { numbers, bytes };
+  return { numbers, bytes, large };
 }
 
-function unpackRows({ numbers, bytes }: PackedRows): LogRow[] {
+function unpackRows({ numbers, bytes, large }: PackedRows): LogRow[] {
   const rows: LogRow[] = [];
   let end = 0;
   for (let at = 0; at < numbers.length; at += numbersPerRow) {
+    const largeBytes = large.get(rows.length);
     const start = end;
-    end += numbers[at + 4]!;
+    end += largeBytes === undefined ? numbers[at + 4]! : 0;
     rows.push({
       offset: numbers[at]!,
       leaderEpoch: numbers[at + 1]!,
       stream: numbers[at + 2]!,
       crc: numbers[at + 3]!,
-      bytes: bytes.subarray(start, end),
+      bytes: largeBytes ?? bytes.subarray(start, end),
     });
   }
   return rows;

@@ -49,4 +49,26 @@ test('a store has one reader thread, and starts a second one when that is overlo
     }),
   ));
 
+test('a large entry comes from the thread in a buffer of its own, and in its order among small ones', () =>
+  withTemporaryDirectory(async (directory) => {
+    const store = openStorage(`sqlite:${directory}/store.db`);
+    await store.open();
+    try {
+      const batches = [10, 50_000, 20, 60_000].map((size, from) => ({ partition: 1, from, size }));
+      await store.append(batches.map((batch) => sampleBatch(batch)));
+
+      const rows = await store.read(1, 0, 4, unlimited);
+
+      const isIntact = ({ bytes }: (typeof rows)[number], index: number) =>
+        Buffer.compare(bytes, sampleRows(batches[index]!)[0]!.bytes) === 0;
+      assert.ok(rows.every(isIntact));
+      assert.equal(
+        rows.map(({ bytes }) => bytes.buffer.byteLength),
+        [30, 50_000, 30, 60_000],
+      );
+    } finally {
+      await store.close();
+    }
+  }));
+
 test.run();

@@ -6,6 +6,11 @@
 // flood to a distant or busy node. So while responses stay long, a flood has two large requests.
 // Those take long by themselves, so the lane tries small ones again from time to time.
 //
+// Large messages. A node stores a request of several MiB in parts, and a request beside it waits at
+// the leader. That keeps the disk busy while the client prepares and uploads the next one. But the
+// leader refuses a request that waits for too long, and the upload was in vain. So a lane has two
+// such requests, of half the size, only while they are quick.
+//
 // Slow responses. With a slow disk or a distant node, a few messages get a request beside the open
 // ones, instead of waiting for their responses. Behind a stalled request that would do harm: only
 // waiting messages can move to another lane, or be cancelled for sure.
@@ -34,6 +39,10 @@ const openMax = 2;
  * cost.
  */
 const sharedBatchMin = { messages: 64, bytes: 128 * 1024 };
+/** A request above this size is large. The node stores a smaller one in one part. */
+const smallBytesMax = 1024 * 1024;
+/** The size of each of two large requests, and the time within which it counts as quick. */
+const sharedLarge = { bytes: limits.batchBytesMax / openMax, ms: limits.earlyRequestMs / 4 };
 /** A flood is split only if it fills more than `requests` requests of at least `messages`. */
 const splitMin = { requests: 2 * openMax, messages: 16 };
 /**
@@ -61,6 +70,8 @@ export class LaneThrottle {
   #latencyMs = 0;
   #fastestMs = Number.POSITIVE_INFINITY;
   #longInRow = 0;
+  /** Whether the last large request was quick for its size. */
+  #areLargeQuick = false;
   /** The size of the only open request, while the lane recovers from a late response. */
   #bytesMax: number | undefined;
   /** Whether messages have been waiting ever since a request ran out of time. */
@@ -73,15 +84,23 @@ export class LaneThrottle {
     this.#onDue = onDue;
   }
 
+  /** The most bytes of the next request, unless one message is larger. */
+  get batchBytesMax(): number {
+    return this.#areLargeQuick ? sharedLarge.bytes : limits.batchBytesMax;
+  }
+
   /** Whether a batch has too little time left to be worth sending. */
   isHopeless(batch: readonly PendingMessage[]): boolean {
     return this.#isBehind && msLeft(batch) < this.#timeoutMs / 2;
   }
 
-  ended({ openedAt, isSmooth }: InflightRequest): void {
+  ended({ openedAt, isSmooth, bytes }: InflightRequest): void {
     const tookMs = performance.now() - openedAt;
     this.#bytesMax = tookMs > lateMs ? limits.socketMessageBytesMax : doubled(this.#bytesMax);
     this.#longInRow = tookMs > longResponses.ms ? (this.#longInRow + 1) % longResponses.retryAt : 0;
+    if (bytes > smallBytesMax) {
+      this.#areLargeQuick = isSmooth && tookMs / bytes < sharedLarge.ms / sharedLarge.bytes;
+    }
 
     if (isSmooth) {
       this.#latencyMs = tookMs;
@@ -102,7 +121,8 @@ export class LaneThrottle {
    * first.
    */
   isNextDue(open: readonly InflightRequest[], waiting: readonly PendingMessage[]): boolean {
-    if (this.#bytesMax !== undefined) {
+    const waitsForLarge = !this.#areLargeQuick && open.some(({ bytes }) => bytes > smallBytesMax);
+    if (this.#bytesMax !== undefined || waitsForLarge) {
       return false;
     }
     if (this.#splitSize(open, waiting) !== undefined) {

@@ -1,5 +1,4 @@
 import type { Receipt } from '../../../proto/http/messages.ts';
-import { limits } from '../../../proto/limits.ts';
 import { partitionOfTopicMessage } from '../../../proto/log/partition-hash.ts';
 import { utf8Length } from '../../../proto/shared/bytes.ts';
 import type { EncodedMessage } from './outgoing-message.ts';
@@ -73,13 +72,17 @@ export function partitionOf({ route, key }: PendingMessage, partitions: number):
   return partition;
 }
 
-/** The number of waiting messages that fit into one request of at most `max` messages. */
-export function batchSize(waiting: readonly PendingMessage[], max: number): number {
+/** The number of waiting messages that fit into one request of at most `max` messages and `bytesMax`, but at least one. */
+export function batchSize(
+  waiting: readonly PendingMessage[],
+  max: number,
+  bytesMax: number,
+): number {
   let bytes = 0;
   let size = 0;
   while (size < waiting.length && size < max) {
     bytes += waiting[size]!.bytes;
-    if (bytes > limits.batchBytesMax && size > 0) {
+    if (bytes > bytesMax && size > 0) {
       break;
     }
     size++;

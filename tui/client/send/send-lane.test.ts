@@ -531,6 +531,31 @@ test('messages that are too large for the socket go one by one after a late resp
     assert.is(payloads.length, 1);
   }));
 
+/** Sends 20 MB, and counts the messages of the requests that open after the first has its response. */
+async function largeRequestsAfter(pass: (ms: number) => Promise<void>, responseMs: number) {
+  const rig = new Rig();
+  const payload = 'x'.repeat(1_000_000);
+  for (let count = 0; count < 20; count++) {
+    void rig.send('a', payload);
+  }
+  const [first, ...beside] = [await rig.next(), ...(await rig.made())];
+  assert.is(beside.length, 0);
+
+  await pass(responseMs);
+  first.respond();
+  const requests = await rig.made();
+
+  rig.requests.push(...requests);
+  await rig.acceptRest();
+  return requests.map(({ payloads }) => payloads.length);
+}
+
+test('large requests have half the size and overlap, but only after a quick response', () =>
+  withClock(async (pass) => {
+    assert.equal(await largeRequestsAfter(pass, 100), [4, 4]);
+    assert.equal(await largeRequestsAfter(pass, 600), [6]);
+  }));
+
 test('after a late response, one request is open at a time', () =>
   withClock(async (pass) => {
     const rig = new Rig();

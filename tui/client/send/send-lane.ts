@@ -106,9 +106,6 @@ export interface SendLaneOptions {
   readonly onDone: (item: PendingMessage, isConfirmed: boolean) => void;
 }
 
-/** No request is opened beside one that is larger than this. */
-const sharedBytesMax = 1024 * 1024;
-
 const withdrawn = new Error('The request was withdrawn.');
 
 /**
@@ -277,8 +274,8 @@ export class SendLane {
     }
 
     // The node keeps the order only among the requests of one producer.
-    const mayBeFollowed = ({ isSmooth, bytes, producerId }: InflightRequest) =>
-      isSmooth && bytes <= sharedBytesMax && producerId === this.#producerId;
+    const mayBeFollowed = ({ isSmooth, producerId }: InflightRequest) =>
+      isSmooth && producerId === this.#producerId;
     return this.#open.every(mayBeFollowed) && this.#throttle.isNextDue(this.#open, this.#waiting);
   }
 
@@ -287,7 +284,8 @@ export class SendLane {
     const wantedSize = this.#facts.isPacked
       ? this.#throttle.nextSize(this.#open, this.#waiting)
       : this.#waiting.length;
-    const size = batchSize(this.#waiting, Math.min(this.#batchMax, wantedSize));
+    const sizeMax = Math.min(this.#batchMax, wantedSize);
+    const size = batchSize(this.#waiting, sizeMax, this.#throttle.batchBytesMax);
     return this.#stillWanted(this.#waiting.splice(0, size));
   }
 

@@ -80,13 +80,13 @@ export function toSqsError(error: unknown): SqsError {
   if (error instanceof SqsError) {
     return error;
   }
+  if (error instanceof BrokerError && error.code === 'body_too_large') {
+    return invalid('A request has at most 4 MiB, and a message or a batch at most 1 MiB.');
+  }
   if (error instanceof BrokerError) {
     const type = typesByCode[error.code] ?? typesByStatus[errorCatalogue[error.code].status];
     return new SqsError(type ?? 'InvalidParameterValue', error.message);
   }
   const { statusCode = 500, message } = Object(error);
-  if (statusCode === 413) {
-    return invalid('A request has at most 4 MiB, and a message or a batch at most 1 MiB.');
-  }
   return statusCode < 500 ? invalid(message) : toSqsError(new BrokerError('internal'));
 }

@@ -10,7 +10,9 @@ import type { Identity } from '../../auth/auth-interface.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { requireTls } from '../address-and-tls-setup.ts';
 import { auditedFields } from '../audited-fields.ts';
+import { freeBuffer } from '../free-buffer.ts';
 import { createFastify } from '../http/app.ts';
+import { collectBody } from '../http/bodies/collect-body.ts';
 import { openHttpListener } from '../http/http-listener.ts';
 import { LongPolls } from '../http/long-polls.ts';
 import { addLifecycleHooks } from '../http/request-middleware.ts';
@@ -69,7 +71,7 @@ function buildApp(context: NodeContext, tls: SecureContextOptions | undefined): 
   const app = createFastify(tls, context, (request) => exchanges.get(request)?.payer ?? '');
   addLifecycleHooks(app, waiting);
   app.removeAllContentTypeParsers();
-  app.addContentTypeParser('*', { parseAs: 'buffer' }, (_request, body, done) => done(null, body));
+  app.addContentTypeParser('*', collectBody);
   app.setErrorHandler((error, request, reply) => {
     (exchanges.get(request) ?? new Exchange(context, waiting, reply)).fail(error);
   });
@@ -166,6 +168,7 @@ class Exchange {
     const body = (this.#request.body as Buffer | undefined) ?? Buffer.alloc(0);
     const identity = this.#identify(body);
     const { operation: name, fields } = decodeRequest(body, this.#target);
+    freeBuffer(body);
     const operation = operations.get(name);
     if (operation === undefined) {
       throw new SqsError('InvalidAction', `SQS has no operation "${name}".`);

@@ -160,8 +160,9 @@ export const layers: readonly Layer[] = [
       'broker/listeners/web-socket-ping-responder.ts',
       'broker/listeners/audited-fields.ts',
       'broker/listeners/zero-copy-payloads.ts',
+      'broker/listeners/free-buffer.ts',
     ],
-    ours: ['proto/limits.ts'],
+    ours: ['proto/limits.ts', 'proto/log/encode-entries.ts'],
     packages: [],
     node: false,
   },
@@ -183,7 +184,12 @@ export const layers: readonly Layer[] = [
     packages: [],
     node: true,
   },
-  { at: ['broker/listeners/mqtt/packets/'], ours: ['proto/'], packages: [], node: true },
+  {
+    at: ['broker/listeners/mqtt/packets/'],
+    ours: ['broker/listeners/free-buffer.ts', 'proto/'],
+    packages: [],
+    node: true,
+  },
   {
     at: ['broker/listeners/mqtt/'],
     ours: [
@@ -210,6 +216,7 @@ export const layers: readonly Layer[] = [
     ours: [
       'broker/listeners/http/',
       'broker/listeners/audited-fields.ts',
+      'broker/listeners/free-buffer.ts',
       'broker/listeners/address-and-tls-setup.ts',
       'broker/router/input-checks.ts',
       'type:broker/',
@@ -228,6 +235,7 @@ export const layers: readonly Layer[] = [
       'broker/listeners/web-socket-ping-responder.ts',
       'broker/listeners/slow-reader-detector.ts',
       'broker/listeners/zero-copy-payloads.ts',
+      'broker/listeners/free-buffer.ts',
       'broker/router/groups/in-broker-consumer.ts',
       'broker/router/input-checks.ts',
       'type:broker/runtime/node-memory.ts',

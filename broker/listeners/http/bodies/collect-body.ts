@@ -1,16 +1,10 @@
-// Why large bodies are freed by hand.
-//
-// V8 frees a buffer only in a garbage collection, and starts a full one whenever some dozen
-// megabytes of buffers are new. With large messages, those collections would take a quarter of the
-// node's CPU time. So the two temporary copies of a send are freed as soon as their bytes have moved
-// on: the chunks from the socket, and then the body. One buffer for each payload remains, which
-// becomes its log entry, and from which consumers are served.
+// The two temporary copies of a send are freed at once: the chunks from the socket, and then the
+// body. One buffer for each payload remains, which becomes its log entry, and from which consumers
+// are served.
 import type { Readable } from 'node:stream';
 import type { FastifyRequest } from 'fastify';
 import { BrokerError } from '../../../core/broker-error.ts';
-
-/** Smaller buffers are left to the garbage collector. Over TLS, a chunk has up to 16 KiB. */
-const freedBytesMin = 8 * 1024;
+import { freeBuffer } from '../../free-buffer.ts';
 
 export type ParserDone = (error: Error | null, value?: unknown) => void;
 type BodyParser = (request: FastifyRequest, body: Buffer, done: ParserDone) => void;
@@ -23,8 +17,8 @@ export function withCollectedBody(parser: BodyParser) {
   return (request: FastifyRequest, stream: Readable, done: ParserDone): void => {
     const parse = (body: Buffer) =>
       parser(request, body, (error, parsed) => {
-        if (error === null && hasOwnBuffer(body) && !hasSliceOf(parsed, body)) {
-          free(body);
+        if (error === null && !hasSliceOf(parsed, body)) {
+          freeBuffer(body);
         }
         done(error, parsed);
       });
@@ -39,17 +33,8 @@ function hasSliceOf(parsed: unknown, body: Buffer): boolean {
   return Array.isArray(messages) && messages.flatMap((item) => item?.payload).some(isSlice);
 }
 
-/** Whether bytes are large, and fill their buffer. Only then is it safe and worthwhile to free it. */
-const hasOwnBuffer = ({ length, buffer }: Buffer): boolean =>
-  length >= freedBytesMin && length === buffer.byteLength;
-
-/** Frees a buffer at once. It and all its slices become empty. */
-function free({ buffer }: Buffer): void {
-  (buffer as ArrayBuffer).transfer(0);
-}
-
 /** Reads a request's body into one buffer. Fastify's reader would keep all chunks until the end. */
-function collectBody(request: FastifyRequest, stream: Readable): Promise<Buffer> {
+export function collectBody(request: FastifyRequest, stream: Readable): Promise<Buffer> {
   return new Promise((resolve, reject) => {
     const bytesMax = request.routeOptions.bodyLimit;
     const announcedBytes = Number(request.headers['content-length'] ?? 0);
@@ -73,9 +58,7 @@ function collectBody(request: FastifyRequest, stream: Readable): Promise<Buffer>
       }
 
       length += chunk.copy(body, length);
-      if (hasOwnBuffer(chunk)) {
-        free(chunk);
-      }
+      freeBuffer(chunk);
     };
     const onEnd = () => {
       stopReading();

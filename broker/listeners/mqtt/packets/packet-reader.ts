@@ -1,4 +1,6 @@
 import { isUtf8 } from 'node:buffer';
+import { copyWithMargins, ownBufferBytes } from '../../../../proto/log/encode-entries.ts';
+import { freeBuffer } from '../../free-buffer.ts';
 import {
   forbiddenCharacter,
   MqttError,
@@ -23,6 +25,8 @@ export class PacketReader {
   readonly header: number;
   /** Whether the packet was too large, and only its beginning was kept. */
   isCut = false;
+  /** Whether nothing else uses the packet's buffer. */
+  ownsBytes = false;
   readonly #bytes: Buffer;
   readonly #end: number;
   #at: number;
@@ -65,9 +69,10 @@ export class PacketReader {
     throw malformed('A number has more than four bytes.');
   }
 
+  /** Reads a binary field. It is copied, because it may outlive the packet's buffer. */
   binary(): Buffer {
     const start = this.#skip(this.uint16());
-    return this.#bytes.subarray(start, this.#at);
+    return Buffer.from(this.#bytes.subarray(start, this.#at));
   }
 
   text(): string {
@@ -87,8 +92,18 @@ export class PacketReader {
     return { name: this.text(), value: this.text() };
   }
 
+  /** Reads the payload. A large one moves to the buffer that its log entry will have. */
   rest(): Buffer {
-    return this.#bytes.subarray(this.#skip(this.remaining), this.#end);
+    const slice = this.#bytes.subarray(this.#skip(this.remaining), this.#end);
+    if (slice.length < ownBufferBytes) {
+      return slice;
+    }
+
+    const payload = copyWithMargins(slice);
+    if (this.ownsBytes) {
+      freeBuffer(this.#bytes);
+    }
+    return payload;
   }
 
   /** Skips `length` bytes and returns a reader for them. */
@@ -119,6 +134,8 @@ export class PacketSplitter {
   #dropped = 0;
   /** The size that the unfinished packet claims, or 0 if it is not known. */
   #claimed = 0;
+  /** Whether a returned packet lies in `#bytes`, which must then not be freed. */
+  #isShared = false;
 
   get bufferedBytes(): number {
     return this.#end - this.#start;
@@ -129,6 +146,7 @@ export class PacketSplitter {
     return this.#bytes.length > chunkBytes ? this.#bytes.length : this.bufferedBytes;
   }
 
+  /** Appends a chunk. The caller must not use it again, because it may be freed. */
   push(chunk: Buffer): void {
     const held = this.bufferedBytes;
     if (held === 0) {
@@ -143,6 +161,7 @@ export class PacketSplitter {
       this.#use(larger, this.#bytes.copy(larger, 0, this.#start, this.#end));
     }
     this.#end += chunk.copy(this.#bytes, this.#end);
+    freeBuffer(chunk);
   }
 
   /**
@@ -183,16 +202,25 @@ export class PacketSplitter {
     const packet = new PacketReader(header, bytes, at, end);
     packet.isCut = this.#dropped > 0;
     this.#dropped = 0;
-    if (end === this.#end) {
-      this.#use(noBytes, 0);
-    }
-    // A small rest must not keep the buffer of a large packet.
-    else if (size > chunkBytes && this.#end - end <= chunkBytes) {
-      this.#use(Buffer.from(bytes.subarray(end, this.#end)), this.#end - end);
-    } else {
-      this.#start = end;
-    }
+    packet.ownsBytes = this.#advanceTo(end);
     return packet;
+  }
+
+  /** Moves behind a packet. Returns whether that packet is now the only user of its buffer. */
+  #advanceTo(end: number): boolean {
+    const isFirst = !this.#isShared;
+    this.#isShared = true;
+
+    // A small rest must not keep the buffer of a large packet.
+    const restBytes = this.#end - end;
+    const isLarge = end - this.#start >= ownBufferBytes;
+    if (restBytes > (isLarge ? chunkBytes : 0)) {
+      this.#start = end;
+      return false;
+    }
+    const rest = restBytes === 0 ? noBytes : Buffer.from(this.#bytes.subarray(end, this.#end));
+    this.#use(rest, restBytes);
+    return isFirst;
   }
 
   /** Removes up to `most` buffered bytes at the position `from`. */
@@ -204,6 +232,10 @@ export class PacketSplitter {
   }
 
   #use(bytes: Buffer, end: number): void {
+    if (!this.#isShared) {
+      freeBuffer(this.#bytes);
+    }
+    this.#isShared = false;
     this.#bytes = bytes;
     this.#start = 0;
     this.#end = end;

@@ -45,8 +45,8 @@ test('a long string with a special byte at any position gets the verdict of JSON
   }
 });
 
-test('random JSON, whole or damaged, gets the verdict of JSON.parse', () =>
-  fc.assert(
+test('random JSON, whole or damaged, gets the verdict of JSON.parse', async () =>
+  await fc.assert(
     fc.property(
       fc.json({ stringUnit: 'binary' }),
       fc.nat(),

@@ -1,6 +1,7 @@
 // Formats counts, rates, sizes, durations and times. The `short…` forms fit the narrow columns of
 // the screen.
 
+import { formatCount } from '../../proto/shared/diagnosis/format-text.ts';
 import { unitMs } from '../../proto/shared/text/parse-time.ts';
 
 const nounFor = (count: number, noun: string): string => (count === 1 ? noun : `${noun}s`);
@@ -13,17 +14,8 @@ export const countText = (count: number, noun: string): string =>
 export const commaCountText = (count: number, noun: string): string =>
   `${thousandsText(count)} ${nounFor(count, noun)}`;
 
-/**
- * The format with commas. It is created at its first use, because loading a locale slows the start
- * of a command.
- */
-let thousands: Intl.NumberFormat | undefined;
-
-/** Formats a count with commas: `12,345`. */
-export function thousandsText(count: number): string {
-  thousands ??= new Intl.NumberFormat('en-US', { maximumFractionDigits: 0 });
-  return thousands.format(count);
-}
+/** Formats a count with commas: `12,345`. Loading a locale for that would slow a command's start. */
+export const thousandsText = (count: number): string => formatCount(Math.round(count));
 
 const steps = ['', 'k', 'M', 'G', 'T', 'P'] as const;
 

@@ -44,7 +44,9 @@ export interface CeleryTask {
 
 /** Reads the task from a payload. Undefined unless it is a Celery message with a JSON body. */
 export function celeryTaskOf(payload: Uint8Array): CeleryTask | undefined {
-  const json = payloadJson(payload);
+  // A search for the field's name rules out most payloads, far sooner than a check of their syntax.
+  const bytes = Buffer.from(payload.buffer, payload.byteOffset, payload.length);
+  const json = bytes.includes('"task"') ? payloadJson(payload) : jsonInPayload(payload);
   if (json === undefined) {
     return undefined;
   }

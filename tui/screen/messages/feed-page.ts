@@ -67,6 +67,8 @@ class Feed implements Page {
   #rows: readonly ShownMessage[] = [];
   /** The messages that are not shown yet. */
   #arrived: ShownMessage[] = [];
+  /** The times of publication of the messages from before the feed opened, by their ids. */
+  #latest = new Map<string, string>();
   #seen = 0;
   #skipped = 0;
   /** The number of rows that have given way to newer ones. */
@@ -178,8 +180,14 @@ class Feed implements Page {
   /** Puts the messages from before the feed opened above the new ones. */
   async #showLatest(source: FeedSource): Promise<void> {
     const latest = await latestOf(this.#screen, source, this.#closing.signal);
-    this.#rows = withoutRepeats([...latest.reverse(), ...this.#rows]);
+    this.#latest = new Map(latest.map(({ id, publishedAt }) => [id, publishedAt]));
+    this.#rows = [...latest.reverse(), ...this.#withoutLatest(this.#rows)];
     this.#screen.redraw();
+  }
+
+  /** A message that arrives while the feed opens may also be among the latest. */
+  #withoutLatest(rows: readonly ShownMessage[]): ShownMessage[] {
+    return rows.filter(({ id, publishedAt }) => this.#latest.get(id) !== publishedAt);
   }
 
   #pause(isPaused: boolean): void {
@@ -194,7 +202,7 @@ class Feed implements Page {
       return;
     }
     if (this.#seenAtPause === undefined) {
-      const all = withoutRepeats([...this.#rows, ...this.#arrived.splice(0)]);
+      const all = this.#rows.concat(this.#withoutLatest(this.#arrived.splice(0)));
       this.#rows = all.slice(excess(all, 1));
       this.#evicted += all.length - this.#rows.length;
       this.#screen.redraw();
@@ -268,11 +276,6 @@ async function latestOf(
   );
   return messages.map(toMessage);
 }
-
-/** A message that arrives while a feed opens may also be among the latest. */
-const withoutRepeats = (rows: readonly ShownMessage[]): ShownMessage[] => [
-  ...new Map(rows.map((row) => [row.id + row.publishedAt, row])).values(),
-];
 
 /** The number of oldest rows that exceed this share of the limits. */
 function excess(rows: readonly ShownMessage[], share: number): number {

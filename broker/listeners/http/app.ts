@@ -58,7 +58,7 @@ import { userRoutes } from './routes/users-and-sessions.ts';
 import { SocketRegistry } from './socket/socket-upgrade.ts';
 import { EventStreamRegistry } from './sse/event-stream-registry.ts';
 import { FeedViewerLimiter } from './sse/feed-viewer-limiter.ts';
-import { staggerFirstRequests } from './stagger-schema-compilation.ts';
+import { staggerReads } from './stagger-reads.ts';
 import { limitResponses } from './unsent-responses.ts';
 
 type AppContext =
@@ -216,7 +216,7 @@ export function buildApp(options: AppOptions, tls?: SecureContextOptions): Fasti
   addAuditLog(app, log);
   app.setSerializerCompiler(() => JSON.stringify);
   parseJsonBodies(app);
-  staggerFirstRequests(app);
+  staggerReads(app);
   const sockets = new SocketRegistry(app, edge, options.idleMs ?? limits.connectionIdleMs);
   addLifecycleHooks(app, waiting, () => sockets.each('close'));
   app.decorateRequest('identity', null);

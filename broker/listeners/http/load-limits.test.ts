@@ -13,7 +13,7 @@ import {
   withHttpEdge,
 } from '../../test/rig/http/with-http-edge.ts';
 import { limitUploads } from './bodies/request-body.ts';
-import { LongPolls } from './long-polls.ts';
+import { clientGone, LongPolls } from './long-polls.ts';
 
 /** Runs `body` with an app that allows one megabyte of concurrent uploads. */
 async function withUploadBudget(body: (url: string) => Promise<void>): Promise<void> {
@@ -74,6 +74,12 @@ test('a wait ends with its token, and with a retryable error if the clocks disag
     await once(call.signal, 'abort');
     assert.is(call.signal.reason, code);
   }
+});
+
+test('a wait ends at once if its client has left before it began', () => {
+  const reply = { raw: { destroyed: true, once: () => {}, off: () => {} } } as never;
+  using call = waitingCallsAt(0).begin(reply, alice, 1_000);
+  assert.is(call.signal.reason, clientGone);
 });
 
 test('the number of waiting calls is limited per user', () => {

@@ -78,6 +78,9 @@ export class LongPolls {
   begin({ raw }: FastifyReply, identity: Identity, waitMs: number): LongPoll {
     const call = this.open(identity, waitMs);
     raw.once('close', call.leave);
+    if (raw.destroyed) {
+      call.leave();
+    }
     const dispose = () => {
       raw.off('close', call.leave);
       call[Symbol.dispose]();

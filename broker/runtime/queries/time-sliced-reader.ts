@@ -10,12 +10,12 @@
 // after the other.
 //
 // So a read asks the clock after each small step (`giveWay`), and all reads share one allowance of
-// 4 ms in each tick of the event loop. When that is used up, they wait in one queue, and each later
+// 1 ms in each tick of the event loop. When that is used up, they wait in one queue, and each later
 // tick wakes only one of them:
 //
-//     tick 1: [ I/O ][ read A, read B: 4 ms ]
-//     tick 2: [ I/O ][ B: 4 ms ]
-//     tick 3: [ I/O ][ A: 4 ms ]
+//     tick 1: [ I/O ][ read A, read B: 1 ms ]
+//     tick 2: [ I/O ][ B: 1 ms ]
+//     tick 3: [ I/O ][ A: 1 ms ]
 //
 // More reads therefore make each other slower, but hardly delay a send. The core may not wait, so
 // long work there is a generator of `Steps`, which `finish` runs. A `TimeSlicedReader` gives way
@@ -34,7 +34,7 @@ import { CpuMeter } from './cpu-meter.ts';
  * The time that time-sliced work may take in one tick of the event loop. The simulator lifts it,
  * because it is real time.
  */
-export const timeSlicing = { sliceMs: 4 };
+export const timeSlicing = { sliceMs: 1 };
 
 /** Time-sliced work that shares one allowance in each tick of the event loop. */
 export class TimeSliceQueue {

@@ -4,7 +4,7 @@ import { bytesMissingForCopy } from './disk-space.ts';
 import { fromSqliteError, pageSize } from './sqlite-connection.ts';
 
 /** The length of a step that shrinks the file. */
-export const shrinkStepMs = 3;
+export const shrinkStepMs = 1;
 /**
  * The pages of one statement. Their number doubles within a step, because the time for a page
  * varies a hundredfold.

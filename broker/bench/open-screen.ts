@@ -70,6 +70,8 @@ export async function openScreen(
     CHASQUI_URL: url,
     CHASQUI_TOKEN: token,
     CHASQUI_CONFIG_DIR: join(folder, 'config'),
+    // A user has a compile cache, which makes each start quicker.
+    XDG_CACHE_HOME: join(folder, 'cache'),
   };
   const env = {
     ...connection,

@@ -5,6 +5,7 @@ import { waitUntil } from '../../test/rig/wait-until.ts';
 import { type RuntimeRig, withRuntime } from '../test/with-runtime.ts';
 
 const ana = { user: 'ana', admin: false };
+const content = { payload: Buffer.from('a'), contentType: 'text/plain', headers: [], key: '' };
 
 /** Moves the clock by `ms` in small steps, and returns the number of the node's ticks. */
 async function ticksIn({ runtime, clock }: RuntimeRig, ms: number): Promise<number> {
@@ -28,7 +29,6 @@ function withRestingNode(use: (rig: RuntimeRig) => Promise<void>): Promise<void>
 }
 
 function send({ router }: RuntimeRig, changes: Partial<MessageToSend> = {}) {
-  const content = { payload: Buffer.from('a'), contentType: 'text/plain', headers: [], key: '' };
   return router.send(ana, [{ queue: 'q', ...content, dueAt: 0, sequence: undefined, ...changes }]);
 }
 
@@ -80,10 +80,23 @@ for (const delayMs of [120, 5_230]) {
     }));
 }
 
+test('a resting node runs a schedule on time', () =>
+  withRuntime(async (rig) => {
+    // The slow timer then fires between two full seconds.
+    rig.clock.setBy = 400;
+    await rig.router.createQueue(ana, 'q', {});
+    const schedule = { queue: 'q', cron: '*/5 * * * * *', message: content };
+    await rig.router.schedules.create(ana, 'reports', schedule);
+
+    await ticksIn(rig, 4_600);
+    await waitUntil('the run is sent', () => rig.runtime.stats.scheduleRuns.sent === 1);
+  }));
+
 test('a resting node moves a dead letter within 50 ms', () =>
   withRestingNode(async (rig) => {
     await send(rig);
     const [message] = await receive(rig, 0);
+    await ticksIn(rig, 2_000);
     const reject = [{ lease: message!.lease, reason: 'bad' }];
     await rig.router.queues.settle(ana, 'q', {
       ack: [],

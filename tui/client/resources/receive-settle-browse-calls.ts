@@ -79,13 +79,14 @@ export const releaseTimeoutMs = 2_000;
 
 const lastPartitionsMax = 10_000;
 
-type SettleOptions = InternalCallOptions & Pick<MessageCall, 'onSent' | 'mayWait'>;
+type SettleOptions = InternalCallOptions & Pick<RestCall, 'onSent'>;
+type SettleBatchOptions = SettleOptions & Pick<MessageCall, 'mayWait'>;
 
 const receiveUsage: MethodUsage<InternalCallOptions> = {
   call: 'receive(name, request, …)',
   takes: callOptions,
 };
-const settleUsage: MethodUsage<SettleOptions> = {
+const settleUsage: MethodUsage<SettleBatchOptions> = {
   call: 'settle(request, …)',
   takes: { ...callOptions, onSent: true, mayWait: true },
 };
@@ -220,7 +221,7 @@ export class GroupMessages {
   async settleBatch(
     group: string,
     request: SettleRequest,
-    options: SettleOptions,
+    options: SettleBatchOptions,
   ): Promise<{ results: (Settled | SettleRefused)[]; repeated: boolean }> {
     const known = knownOptions(options, settleUsage);
     const { body, repeated } = await this.#carry('settle', group, request, known);
@@ -439,7 +440,7 @@ export class GroupMessages {
     kind: MessageCall['kind'],
     name: string,
     request: object,
-    options: SettleOptions & Pick<RestCall, 'isPeriodic'>,
+    options: SettleBatchOptions & Pick<RestCall, 'isPeriodic'>,
     waitMs?: number,
   ) {
     if (isMissingName(name)) {

@@ -265,7 +265,8 @@ test('payloads arrive as the bytes that were sent, with the fields of REST, and 
     );
     const { body, parts } = await call('receive', { queue: 'q' }, '{"max":3}');
     const deliveries = unpackDeliveries(body);
-    assert.equal([deliveries.map(({ payload }) => payload), parts], [payloads, 3]);
+    // The large payload has three parts of its own, between the first line and the empty last part.
+    assert.equal([deliveries.map(({ payload }) => payload), parts], [payloads, 5]);
     await call(
       'settle',
       { queue: 'q' },

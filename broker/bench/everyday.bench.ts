@@ -90,10 +90,13 @@ async function compare(
   for (const one of cases) {
     scale.logProgress(one.title);
     const rounds = new Map(sides.map((side) => [side, [] as number[][]]));
-    for (let round = 0; round < scale.peerRounds; round++) {
+    for (let round = -(one.warmUpRounds ?? 0); round < scale.peerRounds; round++) {
       // Every other round is reversed, because a broker that still tidies up slows down the next one.
       for (const side of round % 2 === 0 ? sides : sides.toReversed()) {
-        rounds.get(side)!.push(await one.run(side, `${one.title}, ${side.name}`, scale));
+        const values = await one.run(side, `${one.title}, ${side.name}`, scale);
+        if (round >= 0) {
+          rounds.get(side)!.push(values);
+        }
       }
     }
     lines.push(...one.metrics.map((_, at) => lineOf(one, at, rounds)));

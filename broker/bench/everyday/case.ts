@@ -18,6 +18,8 @@ export interface Metric {
 export interface Case {
   readonly title: string;
   readonly metrics: readonly Metric[];
+  /** The number of first rounds that do not count, because they compile code of their own. */
+  readonly warmUpRounds?: number;
   /** Runs one round, and returns a value for each metric. */
   run(side: Side, title: string, scale: Scale): Promise<number[]>;
 }

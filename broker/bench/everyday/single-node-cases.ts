@@ -64,6 +64,7 @@ const loneSend: Case = {
 const manyClients: Case = {
   title: `${producerCount} clients`,
   metrics: [{ name: 'sends per second', atLeast: 1.1 }],
+  warmUpRounds: 2,
   async run(side, title, { seconds }) {
     await using stack = new AsyncDisposableStack();
     const lanes: Send[] = [];
@@ -93,6 +94,7 @@ function largeMessages(kibibytes: number, sendsGoal: number): Case {
       { name: 'sends per second', atLeast: sendsGoal },
       { name: 'jobs per second', atLeast: 0.6 },
     ],
+    warmUpRounds: 2,
     async run(side, title, { seconds }) {
       const ofSends = { title: `${title}, sends`, seconds };
       const sends = await measureSends(side, ofSends, lanesOf(side, 20), large);

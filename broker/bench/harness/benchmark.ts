@@ -4,7 +4,7 @@ export interface Scale {
   readonly seconds: number;
   /** The number of rounds when setups take turns. The best round counts. */
   readonly rounds: number;
-  /** The number of rounds in `peers`, `steady`, `stores`, `distance` and `failover`. */
+  /** The number of rounds in `everyday`, `peers`, `steady`, `stores`, `distance` and `failover`. */
   readonly peerRounds: number;
   /**
    * The number of queues that `send` spreads messages over, and of devices in `mqtt`. It also sizes

@@ -89,19 +89,26 @@ async function compare(
   const lines: string[][] = [];
   for (const one of cases) {
     scale.logProgress(one.title);
-    const rounds = new Map(sides.map((side) => [side, [] as number[][]]));
-    for (let round = -(one.warmUpRounds ?? 0); round < scale.peerRounds; round++) {
-      // Every other round is reversed, because a broker that still tidies up slows down the next one.
-      for (const side of round % 2 === 0 ? sides : sides.toReversed()) {
-        const values = await one.run(side, `${one.title}, ${side.name}`, scale);
-        if (round >= 0) {
-          rounds.get(side)!.push(values);
-        }
-      }
-    }
+    const rounds = await runAlternately(one, sides, scale);
     lines.push(...one.metrics.map((_, at) => lineOf(one, at, rounds)));
   }
   return { names: sides.map(({ name }) => name), lines, durability: sides[0]!.durability! };
+}
+
+/** Runs the rounds of a case, and returns each side's values for each round. */
+async function runAlternately(one: Case, sides: readonly Side[], scale: Scale) {
+  const { warmUpRounds = 0 } = one;
+  const rounds = new Map(sides.map((side) => [side, [] as number[][]]));
+  for (let round = 0; round < warmUpRounds + scale.peerRounds; round++) {
+    // Every other round is reversed, because a broker that still tidies up slows down the next one.
+    for (const side of round % 2 === 0 ? sides : sides.toReversed()) {
+      const values = await one.run(side, `${one.title}, ${side.name}`, scale);
+      if (round >= warmUpRounds) {
+        rounds.get(side)!.push(values);
+      }
+    }
+  }
+  return rounds;
 }
 
 /** Does enough jobs to fill Chasqui's history, and to compile the code for each kind of traffic. */

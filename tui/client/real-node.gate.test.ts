@@ -5,6 +5,7 @@ import { payloadOf, StormLedger } from '../../broker/test/faults/storm-ledger.ts
 import { untilOnSocket } from '../../broker/test/rig/network/until-on-socket.ts';
 import { withProxy } from '../../broker/test/rig/network/with-proxy.ts';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
+import { limits } from '../../proto/limits.ts';
 import { partitionOfQueue } from '../../proto/log/partition-hash.ts';
 import { connect } from './connect.ts';
 import { gate } from './test/gate.ts';
@@ -265,10 +266,10 @@ test('a handler that takes longer than the lease keeps its message', () =>
       }
       assert.is(handled, 1);
       done.open();
-      await waitUntil(
-        'it is acked',
-        async () => (await client.queues.info('jobs')).counts.acked === 1,
-      );
+      await waitUntil('it is acked', async () => {
+        await pass(limits.ackWaitMs);
+        return (await client.queues.info('jobs')).counts.acked === 1;
+      });
       aborter.abort();
       await work;
     }),

@@ -50,8 +50,8 @@ export const besideDiagnosis: Case = {
 /** Runs `chasqui why`. Its exit code tells what it has found, so only missing output is a failure. */
 function runWhy(program: string, env: NodeJS.ProcessEnv): Promise<void> {
   return new Promise((resolve, reject) => {
-    execFile(process.execPath, [program, 'why'], { env }, (error, output) =>
-      output === '' ? reject(error) : resolve(),
+    execFile(process.execPath, [program, 'why', '--table'], { env }, (error, output) =>
+      error !== null && output === '' ? reject(error) : resolve(),
     );
   });
 }

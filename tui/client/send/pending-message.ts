@@ -72,7 +72,7 @@ export function partitionOf({ route, key }: PendingMessage, partitions: number):
   return partition;
 }
 
-/** The number of waiting messages that fit into one request of at most `max` messages and `bytesMax`, but at least one. */
+/** The number of waiting messages that fit both limits of a request, but at least one. */
 export function batchSize(
   waiting: readonly PendingMessage[],
   max: number,

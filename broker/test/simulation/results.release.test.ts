@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { runResults } from './run-results.ts';
 
 /** Set `RESULT_SEEDS` for a longer run. */
-const seeds = Number(process.env.RESULT_SEEDS ?? 12);
+const seeds = Number(process.env.RESULT_SEEDS ?? 24);
 const expected = [
   'acked',
   'dead',

@@ -4,7 +4,7 @@
 // other clients wait for both. So a flood of small messages is split into requests that fit the
 // socket, and its rest waits here. That limits the bytes per round trip, which would slow down a
 // flood to a distant or busy node. So while responses stay long, a flood has two large requests.
-// Those take long by themselves, so the lane tries small ones again from time to time.
+// Large requests are slow by themselves, so the lane tries small ones again from time to time.
 //
 // Large messages. A node stores a request of several MiB in parts, and a request beside it waits at
 // the leader. That keeps the disk busy while the client prepares and uploads the next one. But the

@@ -538,7 +538,8 @@ async function largeRequestsAfter(pass: (ms: number) => Promise<void>, responseM
   for (let count = 0; count < 20; count++) {
     void rig.send('a', payload);
   }
-  const [first, ...beside] = [await rig.next(), ...(await rig.made())];
+  const first = await rig.next();
+  const beside = await rig.made();
   assert.is(beside.length, 0);
 
   await pass(responseMs);
